@@ -95,7 +95,7 @@ final class LogBenchCommand implements Callable<Integer> {
         return inEmptyFolder(folder -> {
             try (LogStore store = provider.open(folder, level)) {
                 store.sync(); // Creating the log store is not measured.
-                return OperationTimings.measure(nanos(), batch, new LogAppendOperation(store, level, batch, size));
+                return OperationTimings.measure(nanos(), batch, new LogAppendWorkload(store, level, batch, size));
             }
         });
     }
@@ -113,7 +113,7 @@ final class LogBenchCommand implements Callable<Integer> {
             print("%n%s, entries of 100 bytes:%n", provider.name());
             print("- an empty log takes %,d KiB on disk%n", DiskAndHeapUsage.onDisk(folder) / 1024);
             try (LogStore store = provider.open(folder, Durability.LOW)) {
-                LogAppendOperation.fill(store, entries, 100);
+                LogAppendWorkload.fill(store, entries, 100);
             }
             print("- %,d entries take %,d MiB%n", entries, DiskAndHeapUsage.onDisk(folder) >> 20);
             reopen(provider, folder);

@@ -1,6 +1,6 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.report.BenchmarkCase;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
@@ -38,7 +38,7 @@ record BenchmarkPlan(
                 base,
                 base.with(50, 1),
                 base.with(50, 64),
-                base.with(OperationMix.GET, Consistency.HIGH),
+                base.with(LoadOperationMix.GET, Consistency.HIGH),
                 base.with(Durability.MEDIUM),
                 base.with(Durability.LOW)));
         cases.add(base.onBackend("lmdb"));
@@ -49,7 +49,7 @@ record BenchmarkPlan(
     static BenchmarkPlan engines() {
         Set<BenchmarkCase> cases = new LinkedHashSet<>();
         for (BenchmarkCase base : List.of(BenchmarkCase.BASE, BenchmarkCase.BASE.onBackend(BenchmarkCase.RATIS))) {
-            cases.addAll(List.of(base, base.with(50, 1), base.with(OperationMix.GET, Consistency.HIGH)));
+            cases.addAll(List.of(base, base.with(50, 1), base.with(LoadOperationMix.GET, Consistency.HIGH)));
         }
         return new BenchmarkPlan("engines", cases, 3, 0.5, 2, 30);
     }
@@ -63,13 +63,13 @@ record BenchmarkPlan(
                 base.with(1, 16),
                 base.with(500, 16),
                 base.withSize(1024),
-                base.with(OperationMix.GET, Consistency.MEDIUM),
-                base.with(OperationMix.GET, Consistency.LOW),
-                base.with(OperationMix.MIXED, Consistency.HIGH),
+                base.with(LoadOperationMix.GET, Consistency.MEDIUM),
+                base.with(LoadOperationMix.GET, Consistency.LOW),
+                base.with(LoadOperationMix.MIXED, Consistency.HIGH),
                 base.with(1, 1),
-                base.with(50, 1).with(OperationMix.GET, Consistency.HIGH),
-                base.with(50, 64).with(OperationMix.GET, Consistency.HIGH),
-                base.with(50, 64).with(OperationMix.GET, Consistency.LOW)));
+                base.with(50, 1).with(LoadOperationMix.GET, Consistency.HIGH),
+                base.with(50, 64).with(LoadOperationMix.GET, Consistency.HIGH),
+                base.with(50, 64).with(LoadOperationMix.GET, Consistency.LOW)));
         cases.addAll(engines().cases());
         return new BenchmarkPlan("standard", cases, 5, 1, 5, 30);
     }
@@ -89,9 +89,9 @@ record BenchmarkPlan(
                                     .with(connections, pipeline);
                             cases.add(set);
                             for (Consistency consistency : Consistency.values()) {
-                                cases.add(set.with(OperationMix.GET, consistency));
+                                cases.add(set.with(LoadOperationMix.GET, consistency));
                             }
-                            cases.add(set.with(OperationMix.MIXED, Consistency.HIGH));
+                            cases.add(set.with(LoadOperationMix.MIXED, Consistency.HIGH));
                         }
                     }
                 }

@@ -4,10 +4,10 @@ import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.LoadSpec;
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.report.BenchmarkCase;
+import dev.huck.bench.report.BenchmarkRoundCollector;
 import dev.huck.bench.report.PerformanceMetrics;
-import dev.huck.bench.report.RoundResultCollector;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class BenchmarkPlanRunner {
     private final ChildProcesses children;
     private final NodeLauncher launcher;
     private final boolean withRedis;
-    private final RoundResultCollector tally = new RoundResultCollector();
+    private final BenchmarkRoundCollector tally = new BenchmarkRoundCollector();
     private final HostBaselines baselines = new HostBaselines();
     private int round;
 
@@ -50,7 +50,7 @@ final class BenchmarkPlanRunner {
         this.withRedis = withRedis;
     }
 
-    RoundResultCollector tally() {
+    BenchmarkRoundCollector tally() {
         return tally;
     }
 
@@ -71,7 +71,7 @@ final class BenchmarkPlanRunner {
 
     private void measureCluster(Path data, List<BenchmarkCase> cells) throws IOException {
         BenchmarkCase first = cells.get(0);
-        try (HuckCluster huck = new HuckCluster(children, launcher, data, NODES, options(first));
+        try (BenchmarkedHuckCluster huck = new BenchmarkedHuckCluster(children, launcher, data, NODES, options(first));
                 ServerUnderTest redis = withRedis
                         ? new RedisBaselineServer(children, data.resolve("redis"), first.appendFsync())
                         : null) {
@@ -97,7 +97,7 @@ final class BenchmarkPlanRunner {
         int[] sizes = cells.stream().mapToInt(BenchmarkCase::size).distinct().toArray();
         for (int size : sizes) {
             BenchmarkCase mixed =
-                    BenchmarkCase.BASE.with(OperationMix.MIXED, null).withSize(size);
+                    BenchmarkCase.BASE.with(LoadOperationMix.MIXED, null).withSize(size);
             // The warm-up is retried, because a new cluster on a busy host may change its leader.
             Await.retrying(
                     "server to warm up",

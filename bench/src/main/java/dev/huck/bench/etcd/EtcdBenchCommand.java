@@ -2,11 +2,11 @@ package dev.huck.bench.etcd;
 
 import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.cluster.ServerUnderTest;
 import dev.huck.bench.load.LoadGenerator;
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.report.PerformanceMetrics;
 import dev.huck.bench.report.ProjectPaths;
 import dev.huck.bench.report.ReportTable;
@@ -72,7 +72,7 @@ public final class EtcdBenchCommand implements Callable<Integer> {
     private double settling = 20;
 
     /** A measured cluster together with the protocol through which it receives the load. */
-    private record ServerAndProtocol(String name, ServerUnderTest server, List<String> all, OperationMix command) {
+    private record ServerAndProtocol(String name, ServerUnderTest server, List<String> all, LoadOperationMix command) {
         PerformanceMetrics measure(EtcdLoadProfile profile, double warmup, double seconds) throws IOException {
             List<String> targets = profile.toAll() ? all : List.of(server.address());
             return PerformanceMetrics.of(
@@ -93,14 +93,14 @@ public final class EtcdBenchCommand implements Callable<Integer> {
         out.flush();
         try (ScratchFolder scratch = new ScratchFolder(folder.toAbsolutePath().resolve("run"));
                 ChildProcesses children = new ChildProcesses(scratch);
-                HuckCluster huck =
-                        new HuckCluster(children, launcher, scratch.folder().resolve("coordinator"), NODES, List.of());
+                BenchmarkedHuckCluster huck = new BenchmarkedHuckCluster(
+                        children, launcher, scratch.folder().resolve("coordinator"), NODES, List.of());
                 EtcdCluster members =
                         new EtcdCluster(children, etcd, scratch.folder().resolve("etcd"), NODES)) {
             List<ServerAndProtocol> servers = List.of(
-                    new ServerAndProtocol("etcd, gRPC", members, members.addresses(), OperationMix.ETCD_PUT),
-                    new ServerAndProtocol("coordinator, RESP", huck, huck.addresses(), OperationMix.KEY_PUT),
-                    new ServerAndProtocol("coordinator, HTTP", huck, huck.addresses(), OperationMix.HTTP_PUT));
+                    new ServerAndProtocol("etcd, gRPC", members, members.addresses(), LoadOperationMix.ETCD_PUT),
+                    new ServerAndProtocol("coordinator, RESP", huck, huck.addresses(), LoadOperationMix.KEY_PUT),
+                    new ServerAndProtocol("coordinator, HTTP", huck, huck.addresses(), LoadOperationMix.HTTP_PUT));
             for (ServerAndProtocol target : servers.subList(1, servers.size())) {
                 // The warm-up is retried, because cold JVMs on a busy host may be too slow to keep a stable leader.
                 Await.retrying(

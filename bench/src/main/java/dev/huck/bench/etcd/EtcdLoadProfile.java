@@ -1,7 +1,7 @@
 package dev.huck.bench.etcd;
 
 import dev.huck.bench.load.LoadSpec;
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import java.util.List;
 
 /**
@@ -24,8 +24,8 @@ record EtcdLoadProfile(int clients, boolean toAll) {
     /**
      * Creates the load with up to 100 connections, as in etcd's benchmark; HTTP/1.1 needs one connection per client.
      */
-    LoadSpec load(List<String> targets, OperationMix command, double warmup, double seconds) {
-        int connections = command == OperationMix.HTTP_PUT ? clients : Math.min(clients, MAX_CONNECTIONS);
+    LoadSpec load(List<String> targets, LoadOperationMix command, double warmup, double seconds) {
+        int connections = command == LoadOperationMix.HTTP_PUT ? clients : Math.min(clients, MAX_CONNECTIONS);
         return new LoadSpec(
                 targets,
                 connections,

@@ -1,7 +1,7 @@
 package dev.huck.bench.load;
 
 import com.google.gson.GsonBuilder;
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class GenerateLoadCommand implements Callable<Integer> {
                 "key_put or http_put for the coordination service, etcd_put for etcd. With these, --pipeline is the number"
                         + " of clients that share a connection."
             })
-    private OperationMix command = OperationMix.SET;
+    private LoadOperationMix command = LoadOperationMix.SET;
 
     @Option(names = "--size", paramLabel = "BYTES", description = "size of a value (default: ${DEFAULT-VALUE})")
     private int size = 100;
@@ -99,7 +99,7 @@ public final class GenerateLoadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        boolean fill = (command == OperationMix.GET || command == OperationMix.MIXED) && !noFill;
+        boolean fill = (command == LoadOperationMix.GET || command == LoadOperationMix.MIXED) && !noFill;
         LoadSpec load = new LoadSpec(
                 targets, connections, pipeline, command, size, keys, fill, warmup, seconds, rate, consistency);
         LoadResult result = LoadGenerator.run(load, new ResourceMonitor(pids, gcLogs));

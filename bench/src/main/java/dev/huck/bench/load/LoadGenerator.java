@@ -1,8 +1,8 @@
 package dev.huck.bench.load;
 
 import dev.huck.bench.load.protocol.ErrorReplyCounter;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.load.protocol.LoadProtocol;
-import dev.huck.bench.load.protocol.OperationMix;
 import dev.huck.bench.load.protocol.RespSetGetProtocol;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +122,7 @@ public final class LoadGenerator implements AutoCloseable {
     /** Sets each key once. */
     private void fill() throws IOException {
         long[] next = new long[1];
-        RespSetGetProtocol each = new RespSetGetProtocol(OperationMix.SET, load.size(), () -> next[0]++);
+        RespSetGetProtocol each = new RespSetGetProtocol(LoadOperationMix.SET, load.size(), () -> next[0]++);
         pacer = new ClosedLoopPacer(connections, selector, each, false, load.keys());
         long before = answered;
         lastAnswer = System.nanoTime();
@@ -138,7 +138,7 @@ public final class LoadGenerator implements AutoCloseable {
     private void startPacer() {
         pacer = load.rate() > 0
                 ? new OpenLoopPacer(
-                        connections, selector, language, new ArrivalSchedule(System.nanoTime(), load.rate()))
+                        connections, selector, language, new LoadArrivalSchedule(System.nanoTime(), load.rate()))
                 : new ClosedLoopPacer(
                         connections, selector, language, load.command().isShared(), Long.MAX_VALUE);
     }

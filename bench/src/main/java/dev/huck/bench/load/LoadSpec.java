@@ -1,6 +1,6 @@
 package dev.huck.bench.load;
 
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public record LoadSpec(
         List<String> targets,
         int connections,
         int pipeline,
-        OperationMix command,
+        LoadOperationMix command,
         int size,
         long keys,
         boolean fill,

@@ -14,11 +14,11 @@ final class OpenLoopPacer implements LoadPacer {
     private final List<LoadConnection> connections;
     private final Selector selector;
     private final LoadProtocol protocol;
-    private final ArrivalSchedule arrivals;
+    private final LoadArrivalSchedule arrivals;
     private int turn;
 
     OpenLoopPacer(
-            List<LoadConnection> connections, Selector selector, LoadProtocol protocol, ArrivalSchedule arrivals) {
+            List<LoadConnection> connections, Selector selector, LoadProtocol protocol, LoadArrivalSchedule arrivals) {
         this.connections = connections;
         this.selector = selector;
         this.protocol = protocol;

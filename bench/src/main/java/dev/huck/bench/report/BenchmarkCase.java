@@ -1,6 +1,6 @@
 package dev.huck.bench.report;
 
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
 import java.util.Locale;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record BenchmarkCase(
         Durability durability,
         String backend,
-        OperationMix command,
+        LoadOperationMix command,
         @Nullable Consistency consistency,
         int connections,
         int pipeline,
@@ -30,7 +30,7 @@ public record BenchmarkCase(
 
     /** The base case, from which the other benchmark cases vary one factor at a time. */
     public static final BenchmarkCase BASE =
-            new BenchmarkCase(Durability.HIGH, "segment", OperationMix.SET, null, 50, 16, 100);
+            new BenchmarkCase(Durability.HIGH, "segment", LoadOperationMix.SET, null, 50, 16, 100);
 
     /** Returns the benchmark case with the same load on redis-server. */
     public BenchmarkCase onRedis() {
@@ -48,7 +48,7 @@ public record BenchmarkCase(
     }
 
     /** Returns a copy with another command and read consistency level. */
-    public BenchmarkCase with(OperationMix other, @Nullable Consistency read) {
+    public BenchmarkCase with(LoadOperationMix other, @Nullable Consistency read) {
         return new BenchmarkCase(durability, backend, other, read, connections, pipeline, size);
     }
 

@@ -47,7 +47,7 @@ public final class RegressionCheckCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Path measured = file == null ? newest() : file;
         BenchmarkResults results = BenchmarkResults.read(measured);
-        RegressionBaseline saved = RegressionBaseline.read(baseline);
+        PerformanceRegressionBaseline saved = PerformanceRegressionBaseline.read(baseline);
         if (accept) {
             saved.withRatiosOf(results).write(baseline);
             System.out.println(baseline + " now has the ratios of " + measured);

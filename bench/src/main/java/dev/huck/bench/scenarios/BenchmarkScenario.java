@@ -1,6 +1,6 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -17,5 +17,5 @@ interface BenchmarkScenario {
      * @param findings receives each result as soon as it is available, so that a later failure loses no result
      * @throws ScenarioSkippedException if this host lacks the resources or programs that the scenario needs
      */
-    void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException;
+    void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException;
 }

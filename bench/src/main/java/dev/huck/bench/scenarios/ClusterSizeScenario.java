@@ -1,9 +1,9 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.LoadResult;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,11 +16,11 @@ final class ClusterSizeScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         for (int size : List.of(3, 5, 7)) {
-            try (HuckCluster cluster = context.cluster(size)) {
-                SetLoad.BASE.warmUp(cluster, context.seconds(30));
-                LoadResult result = SetLoad.BASE.run(cluster, context.seconds(20));
+            try (BenchmarkedHuckCluster cluster = context.cluster(size)) {
+                SetCommandLoad.BASE.warmUp(cluster, context.seconds(30));
+                LoadResult result = SetCommandLoad.BASE.run(cluster, context.seconds(20));
                 findings.accept(ScenarioResult.of(size + " nodes", result.perSecond(), "SET/s"));
                 findings.accept(ScenarioResult.of(
                         size + " nodes: CPU time per SET, all nodes",

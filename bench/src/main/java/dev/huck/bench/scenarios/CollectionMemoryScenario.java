@@ -1,10 +1,10 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ExternalPrograms;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ final class CollectionMemoryScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         measure(
                 context,
                 "hashes",
@@ -36,11 +36,12 @@ final class CollectionMemoryScenario implements BenchmarkScenario {
         measure(context, "sorted sets", "ZADD top:# 10 first 20 second 30 third 40 fourth # fifth", findings);
     }
 
-    private static void measure(ScenarioContext context, String what, String command, Consumer<ScenarioResult> findings)
+    private static void measure(
+            BenchmarkScenarioContext context, String what, String command, Consumer<ScenarioResult> findings)
             throws IOException {
         long count = context.isQuick() ? 100_000 : 1_000_000;
         try (RedisBaselineServer redis = context.redis();
-                HuckCluster huck = context.cluster(1, "--snapshot-every", "1000gb")) {
+                BenchmarkedHuckCluster huck = context.cluster(1, "--snapshot-every", "1000gb")) {
             Path commands = context.folder().resolve("commands");
             try (Writer out = Files.newBufferedWriter(commands)) {
                 for (long i = 0; i < count; i++) {

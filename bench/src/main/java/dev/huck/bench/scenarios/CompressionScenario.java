@@ -1,17 +1,17 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.load.LoadResult;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Measures SETs of large values with and without {@code --compression}. */
 final class CompressionScenario implements BenchmarkScenario {
-    private static final SetLoad LARGE_VALUES =
-            SetLoad.BASE.withConnections(50, 1).withValueSize(64 << 10).withKeys(1_000);
+    private static final SetCommandLoad LARGE_VALUES =
+            SetCommandLoad.BASE.withConnections(50, 1).withValueSize(64 << 10).withKeys(1_000);
 
     private record CompressionResult(LoadResult load, double logged, double sent) {}
 
@@ -21,7 +21,7 @@ final class CompressionScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         CompressionResult plain = run(context);
         CompressionResult compressed = run(context, "--compression");
         findings.accept(ScenarioResult.of("values of 64 KiB that shrink to 0.6", compressed.load.perSecond(), "SET/s")
@@ -35,8 +35,8 @@ final class CompressionScenario implements BenchmarkScenario {
                 .withBaseline(plain.sent));
     }
 
-    private static CompressionResult run(ScenarioContext context, String... options) throws IOException {
-        try (HuckCluster cluster = context.cluster(3, options)) {
+    private static CompressionResult run(BenchmarkScenarioContext context, String... options) throws IOException {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3, options)) {
             HuckNodeProcess leader = cluster.leader();
             LARGE_VALUES.fill(cluster);
             long sets = leader.stat("commands_applied");

@@ -1,10 +1,10 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.PassiveClients;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -27,11 +27,11 @@ final class IdleAndSlowClientsScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (HuckCluster cluster = context.cluster(3, "--memory-budget", BUDGET_MB + "mb")) {
-            SetLoad full = SetLoad.BASE.withConnections(50, 1);
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3, "--memory-budget", BUDGET_MB + "mb")) {
+            SetCommandLoad full = SetCommandLoad.BASE.withConnections(50, 1);
             full.warmUp(cluster, context.seconds(30));
-            SetLoad halfLoad =
+            SetCommandLoad halfLoad =
                     full.withRate(full.run(cluster, context.seconds(10)).perSecond() / 2);
             RepeatedMeasurements before = new RepeatedMeasurements();
             RepeatedMeasurements beside = new RepeatedMeasurements();
@@ -54,10 +54,11 @@ final class IdleAndSlowClientsScenario implements BenchmarkScenario {
         }
     }
 
-    private static void subscribers(HuckCluster cluster, ScenarioContext context, Consumer<ScenarioResult> findings)
+    private static void subscribers(
+            BenchmarkedHuckCluster cluster, BenchmarkScenarioContext context, Consumer<ScenarioResult> findings)
             throws IOException {
         int messages = context.isQuick() ? MESSAGES / 10 : MESSAGES;
-        double before = MemoryUsageScenario.anonymousMemory("", ScenarioContext.measureIdle(cluster, 1))
+        double before = MemoryUsageScenario.anonymousMemory("", BenchmarkScenarioContext.measureIdle(cluster, 1))
                 .value();
         try (PassiveClients listeners = new PassiveClients(cluster.address());
                 PassiveClients nonReading = new PassiveClients(cluster.address())) {
@@ -74,7 +75,7 @@ final class IdleAndSlowClientsScenario implements BenchmarkScenario {
                             100 * share,
                             "%")
                     .atLeast(100));
-            double after = MemoryUsageScenario.anonymousMemory("", ScenarioContext.measureIdle(cluster, 1))
+            double after = MemoryUsageScenario.anonymousMemory("", BenchmarkScenarioContext.measureIdle(cluster, 1))
                     .value();
             // Partly received commands, commands in progress, proposals and replies may each use one memory budget.
             findings.accept(ScenarioResult.of("extra anonymous memory of the largest node", after - before, "MB")

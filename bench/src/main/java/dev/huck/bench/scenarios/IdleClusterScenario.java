@@ -1,9 +1,9 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.ProcessResourceUsage;
 import dev.huck.bench.load.ResourceUsage;
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -19,11 +19,11 @@ final class IdleClusterScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (HuckCluster cluster = context.cluster(3)) {
-            ScenarioContext.sleep(SETTLE_SECONDS);
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
+            BenchmarkScenarioContext.sleep(SETTLE_SECONDS);
             double seconds = context.seconds(SECONDS);
-            ResourceUsage usage = ScenarioContext.measureIdle(cluster, seconds);
+            ResourceUsage usage = BenchmarkScenarioContext.measureIdle(cluster, seconds);
             double micros = usage.servers().stream()
                     .mapToDouble(ProcessResourceUsage::micros)
                     .max()

@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ProcessResourceUsage;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.bench.load.ResourceUsage;
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -25,17 +25,17 @@ final class IdleTickCostScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (HuckCluster ticking = context.cluster(3);
-                HuckCluster plain = context.cluster(3)) {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        try (BenchmarkedHuckCluster ticking = context.cluster(3);
+                BenchmarkedHuckCluster plain = context.cluster(3)) {
             OneShotClient.call(ticking.address(), "SET", "key", "value", "EX", "86400");
             OneShotClient.call(plain.address(), "SET", "key", "value");
-            ScenarioContext.sleep(context.seconds(SETTLE_SECONDS));
+            BenchmarkScenarioContext.sleep(context.seconds(SETTLE_SECONDS));
             long before = ticking.leader().stat("last_log_index");
             double seconds = context.seconds(SECONDS);
             ResourceMonitor beside = plain.resourceMonitor();
             beside.begin();
-            double with = percent(ScenarioContext.measureIdle(ticking, seconds), seconds);
+            double with = percent(BenchmarkScenarioContext.measureIdle(ticking, seconds), seconds);
             double without = percent(beside.end(1), seconds);
             long written = ticking.leader().stat("last_log_index") - before;
             findings.accept(ScenarioResult.of("entries written", (double) written, "entries")

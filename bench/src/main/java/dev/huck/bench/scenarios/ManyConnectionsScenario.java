@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -23,20 +23,21 @@ final class ManyConnectionsScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         if (BenchmarkHost.maxOpenFiles() < MANY + OTHER_FILES) {
             throw new ScenarioSkippedException("a process may only have " + BenchmarkHost.maxOpenFiles()
                     + " open files: run ulimit -n " + (MANY + OTHER_FILES) + " first");
         }
         RepeatedMeasurements costOfFew = new RepeatedMeasurements();
         RepeatedMeasurements costOfMany = new RepeatedMeasurements();
-        try (HuckCluster cluster = context.cluster(3)) {
-            SetLoad full = SetLoad.BASE.withConnections(FEW, 1);
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
+            SetCommandLoad full = SetCommandLoad.BASE.withConnections(FEW, 1);
             full.warmUp(cluster, context.seconds(30));
             // The rate is fixed, because at full load more connections produce larger batches, which are cheaper per
             // SET.
-            SetLoad few = full.withRate(full.run(cluster, context.seconds(20)).perSecond() / 2);
-            SetLoad many = few.withConnections(MANY, 1);
+            SetCommandLoad few =
+                    full.withRate(full.run(cluster, context.seconds(20)).perSecond() / 2);
+            SetCommandLoad many = few.withConnections(MANY, 1);
             for (int i = 0; i < ROUNDS; i++) {
                 costOfFew.add(few.cpuMicrosPerSet(cluster, context.seconds(10)));
                 costOfMany.add(many.cpuMicrosPerSet(cluster, context.seconds(10)));

@@ -1,12 +1,12 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ManyKeysScenario implements BenchmarkScenario {
     private static final int ROUNDS = 5;
-    private static final SetLoad FEW = SetLoad.BASE.withKeys(1_000);
+    private static final SetCommandLoad FEW = SetCommandLoad.BASE.withKeys(1_000);
     private static final long MANY = 10_000_000;
     /** The memory per key that three nodes and a redis-server need together. */
     private static final long BYTES_PER_KEY = 2_000;
@@ -26,8 +26,8 @@ final class ManyKeysScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        SetLoad many = SetLoad.BASE.withKeys(context.isQuick() ? MANY / 10 : MANY);
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        SetCommandLoad many = SetCommandLoad.BASE.withKeys(context.isQuick() ? MANY / 10 : MANY);
         long megabytes = many.keys() * BYTES_PER_KEY / (1 << 20);
         if (BenchmarkHost.availableMb() < megabytes) {
             throw new ScenarioSkippedException(
@@ -35,7 +35,7 @@ final class ManyKeysScenario implements BenchmarkScenario {
                             .formatted(many.keys(), megabytes, BenchmarkHost.availableMb()));
         }
         try (RedisBaselineServer redis = context.redis();
-                HuckCluster huck = context.largeCluster()) {
+                BenchmarkedHuckCluster huck = context.largeCluster()) {
             // The warm-up is longer than in other scenarios, because a JVM that is still getting faster would hide the
             // cost of more keys.
             FEW.warmUp(huck, context.seconds(90));
@@ -59,7 +59,11 @@ final class ManyKeysScenario implements BenchmarkScenario {
 
     /** The median CPU time per SET on Huck and on redis-server, in microseconds. */
     private record CpuTimePerSet(double huck, double redis) {
-        static CpuTimePerSet measure(ScenarioContext context, SetLoad sets, HuckCluster huck, RedisBaselineServer redis)
+        static CpuTimePerSet measure(
+                BenchmarkScenarioContext context,
+                SetCommandLoad sets,
+                BenchmarkedHuckCluster huck,
+                RedisBaselineServer redis)
                 throws IOException {
             RepeatedMeasurements ofHuck = new RepeatedMeasurements();
             RepeatedMeasurements ofRedis = new RepeatedMeasurements();

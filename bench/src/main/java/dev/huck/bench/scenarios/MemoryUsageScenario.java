@@ -1,16 +1,16 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.ProcessResourceUsage;
 import dev.huck.bench.load.ResourceUsage;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Measures the memory that three nodes use for a million values. */
 final class MemoryUsageScenario implements BenchmarkScenario {
-    private static final SetLoad MILLION = SetLoad.BASE.withKeys(1_000_000);
+    private static final SetCommandLoad MILLION = SetCommandLoad.BASE.withKeys(1_000_000);
     private static final double SECONDS = 60;
 
     @Override
@@ -19,10 +19,10 @@ final class MemoryUsageScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (HuckCluster cluster = context.cluster(3)) {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
             MILLION.fill(cluster);
-            ResourceUsage filled = ScenarioContext.measureIdle(cluster, 1);
+            ResourceUsage filled = BenchmarkScenarioContext.measureIdle(cluster, 1);
             findings.accept(anonymousMemory("anonymous memory of the largest node, 1 million values", filled)
                     .atMost(400));
             double mapped = filled.servers().stream()

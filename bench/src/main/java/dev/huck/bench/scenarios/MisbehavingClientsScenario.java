@@ -1,12 +1,12 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.load.PassiveClients;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -35,7 +35,7 @@ final class MisbehavingClientsScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         int stalled = context.isQuick() ? STALLED_CLIENTS / 10 : STALLED_CLIENTS;
         int nonReading = context.isQuick() ? NON_READING_CLIENTS / 10 : NON_READING_CLIENTS;
         int files = stalled + nonReading + OTHER_FILES;
@@ -43,13 +43,13 @@ final class MisbehavingClientsScenario implements BenchmarkScenario {
             throw new ScenarioSkippedException("a process may only have " + BenchmarkHost.maxOpenFiles()
                     + " open files: run ulimit -n " + files + " first");
         }
-        try (HuckCluster cluster =
+        try (BenchmarkedHuckCluster cluster =
                 context.cluster(3, "--max-connections", "" + files, "--memory-budget", BUDGET_MB + "mb")) {
-            SetLoad full = SetLoad.BASE.withConnections(50, 1);
+            SetCommandLoad full = SetCommandLoad.BASE.withConnections(50, 1);
             full.warmUp(cluster, context.seconds(30));
-            SetLoad healthy =
+            SetCommandLoad healthy =
                     full.withRate(full.run(cluster, context.seconds(10)).perSecond() / 2);
-            double memory = MemoryUsageScenario.anonymousMemory("", ScenarioContext.measureIdle(cluster, 1))
+            double memory = MemoryUsageScenario.anonymousMemory("", BenchmarkScenarioContext.measureIdle(cluster, 1))
                     .value();
             long term = cluster.leader().stat("term");
             RepeatedMeasurements before = new RepeatedMeasurements();
@@ -68,7 +68,7 @@ final class MisbehavingClientsScenario implements BenchmarkScenario {
                             healthy.run(cluster, context.seconds(10)).latency().p99());
                     peakMemory = Math.max(
                             peakMemory,
-                            MemoryUsageScenario.anonymousMemory("", ScenarioContext.measureIdle(cluster, 1))
+                            MemoryUsageScenario.anonymousMemory("", BenchmarkScenarioContext.measureIdle(cluster, 1))
                                     .value());
                 }
             }

@@ -1,10 +1,10 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.IntervalThroughput;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -16,9 +16,9 @@ final class NodeJoinScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        SetLoad sets = SetLoad.BASE.withKeys(1_000_000);
-        try (HuckCluster cluster = context.cluster(3)) {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        SetCommandLoad sets = SetCommandLoad.BASE.withKeys(1_000_000);
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
             sets.fill(cluster);
             sets.warmUp(cluster, context.seconds(30));
             double before = sets.run(cluster, context.seconds(20)).perSecond();

@@ -1,10 +1,10 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.IntervalThroughput;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -19,21 +19,26 @@ final class PausedFollowerScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (HuckCluster cluster = context.cluster(3)) {
-            SetLoad.BASE.warmUp(cluster, context.seconds(30));
-            double before = SetLoad.BASE.run(cluster, context.seconds(20)).perSecond();
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
+            SetCommandLoad.BASE.warmUp(cluster, context.seconds(30));
+            double before =
+                    SetCommandLoad.BASE.run(cluster, context.seconds(20)).perSecond();
 
             HuckNodeProcess follower = cluster.follower();
             follower.pause();
-            double paused = SetLoad.BASE.run(cluster, context.seconds(60)).perSecond();
+            double paused =
+                    SetCommandLoad.BASE.run(cluster, context.seconds(60)).perSecond();
             long missed = cluster.leader().stat("commit_index");
             follower.resume();
-            IntervalThroughput back =
-                    IntervalThroughput.until(SetLoad.BASE, cluster, () -> follower.stat("applied_index") >= missed);
+            IntervalThroughput back = IntervalThroughput.until(
+                    SetCommandLoad.BASE, cluster, () -> follower.stat("applied_index") >= missed);
 
-            double undisturbed =
-                    (before + SetLoad.BASE.run(cluster, context.seconds(20)).perSecond()) / 2;
+            double undisturbed = (before
+                            + SetCommandLoad.BASE
+                                    .run(cluster, context.seconds(20))
+                                    .perSecond())
+                    / 2;
             findings.accept(
                     ScenarioResult.of("follower paused for %.0f s".formatted(context.seconds(60)), paused, "SET/s")
                             .withBaseline(undisturbed)

@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ExternalPrograms;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,9 +26,9 @@ final class RedisBenchmarkScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         try (RedisBaselineServer redis = context.redis();
-                HuckCluster huck = context.cluster(3)) {
+                BenchmarkedHuckCluster huck = context.cluster(3)) {
             for (int i = 0; i < (context.isQuick() ? 1 : 2); i++) {
                 round(context, huck, new LinkedHashMap<>()); // Warms up the JIT compiler.
             }
@@ -52,7 +52,8 @@ final class RedisBenchmarkScenario implements BenchmarkScenario {
         }
     }
 
-    private static void round(ScenarioContext context, ServerUnderTest server, Map<String, RepeatedMeasurements> rates)
+    private static void round(
+            BenchmarkScenarioContext context, ServerUnderTest server, Map<String, RepeatedMeasurements> rates)
             throws IOException {
         ExternalPrograms.redis("redis-cli", server, null, "flushall");
         run(server, SHORT_REPLIES, (long) context.seconds(200_000), rates);

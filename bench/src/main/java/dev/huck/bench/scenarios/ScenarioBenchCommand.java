@@ -5,7 +5,7 @@ import dev.huck.bench.cluster.BenchmarkHost;
 import dev.huck.bench.cluster.ClusterBenchOptions;
 import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.report.ProjectPaths;
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,7 +105,8 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                 if (only.contains(scenario.name())) {
                     try (ScratchFolder own = new ScratchFolder(scratch.folder().resolve(scenario.name()))) {
                         BenchmarkHost.sync(own.folder());
-                        findings.runScenario(scenario, new ScenarioContext(children, launcher, own.folder(), quick));
+                        findings.runScenario(
+                                scenario, new BenchmarkScenarioContext(children, launcher, own.folder(), quick));
                     }
                 }
             }

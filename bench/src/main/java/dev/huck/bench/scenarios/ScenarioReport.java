@@ -1,7 +1,7 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.report.ReportTable;
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +36,7 @@ final class ScenarioReport {
     }
 
     /** Runs a scenario. A failure becomes a row in the table, and other scenarios can continue. */
-    void runScenario(BenchmarkScenario scenario, ScenarioContext context) throws IOException {
+    void runScenario(BenchmarkScenario scenario, BenchmarkScenarioContext context) throws IOException {
         try {
             scenario.run(context, finding -> row(scenario, finding.cells()));
         } catch (ScenarioSkippedException e) {

@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios;
 
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HostBaselines;
-import dev.huck.bench.cluster.HuckCluster;
 import dev.huck.bench.load.LoadResult.Latency;
 import dev.huck.bench.report.PerformanceMetrics;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,11 +26,11 @@ final class SetLatencyScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        SetLoad one = SetLoad.BASE.withConnections(1, 1);
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        SetCommandLoad one = SetCommandLoad.BASE.withConnections(1, 1);
         HostBaselines baselines = new HostBaselines();
         List<Latency> latencies = new ArrayList<>();
-        try (HuckCluster cluster = context.cluster(3)) {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3)) {
             one.warmUp(cluster, context.seconds(30));
             for (int i = 0; i < ROUNDS; i++) {
                 Path folder = Files.createDirectories(context.folder().resolve("baseline" + i));

@@ -1,10 +1,10 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ContinuousSnapshotter;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -21,14 +21,14 @@ final class SnapshotLatencyScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        SetLoad sets = SetLoad.BASE.withKeys(1_000_000);
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        SetCommandLoad sets = SetCommandLoad.BASE.withKeys(1_000_000);
         // Disables automatic snapshots, so that only the requested snapshots are taken.
-        try (HuckCluster cluster = context.cluster(3, "--snapshot-every", "1000gb")) {
+        try (BenchmarkedHuckCluster cluster = context.cluster(3, "--snapshot-every", "1000gb")) {
             sets.fill(cluster);
             sets.warmUp(cluster, context.seconds(30));
             double maxRate = sets.run(cluster, context.seconds(20)).perSecond();
-            SetLoad half = sets.withRate(maxRate / 2);
+            SetCommandLoad half = sets.withRate(maxRate / 2);
             RepeatedMeasurements without = new RepeatedMeasurements();
             RepeatedMeasurements with = new RepeatedMeasurements();
             int taken = 0;
@@ -47,7 +47,8 @@ final class SnapshotLatencyScenario implements BenchmarkScenario {
         }
     }
 
-    private static double p99(SetLoad sets, HuckCluster cluster, ScenarioContext context) throws IOException {
+    private static double p99(SetCommandLoad sets, BenchmarkedHuckCluster cluster, BenchmarkScenarioContext context)
+            throws IOException {
         return sets.run(cluster, context.seconds(20)).latency().p99();
     }
 }

@@ -2,9 +2,9 @@ package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.load.OneShotClient;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.harness.Await;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +26,7 @@ final class StartupTimeScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         RepeatedMeasurements empty = new RepeatedMeasurements();
         for (int i = 0; i < ROUNDS; i++) {
             long begin = System.nanoTime();
@@ -65,7 +65,7 @@ final class StartupTimeScenario implements BenchmarkScenario {
         double seconds = 2;
         double written = 0;
         while (written < minWrites) {
-            written += seconds * SetLoad.BASE.run(node, seconds).perSecond();
+            written += seconds * SetCommandLoad.BASE.run(node, seconds).perSecond();
         }
         return node.stat(LAST_INDEX_METRIC);
     }

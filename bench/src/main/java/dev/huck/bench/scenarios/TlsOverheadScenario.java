@@ -1,14 +1,14 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.ServerUnderTest;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
-import dev.huck.bench.scenarios.support.ScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
-import dev.huck.bench.scenarios.support.SetLoad;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,23 +31,23 @@ final class TlsOverheadScenario implements BenchmarkScenario {
 
     /** The measurements of one of the two clusters. */
     private static final class ClusterCosts {
-        private final HuckCluster cluster;
+        private final BenchmarkedHuckCluster cluster;
         private final RepeatedMeasurements unpipelinedCpu = new RepeatedMeasurements();
         private final RepeatedMeasurements pipelinedCpu = new RepeatedMeasurements();
         private final RepeatedMeasurements rate = new RepeatedMeasurements();
         private final RepeatedMeasurements connectionCpu = new RepeatedMeasurements();
 
-        private ClusterCosts(HuckCluster cluster) {
+        private ClusterCosts(BenchmarkedHuckCluster cluster) {
             this.cluster = cluster;
         }
 
-        private void add(ScenarioContext context) throws IOException {
-            unpipelinedCpu.add(SetLoad.BASE
+        private void add(BenchmarkScenarioContext context) throws IOException {
+            unpipelinedCpu.add(SetCommandLoad.BASE
                     .withConnections(50, 1)
                     .run(cluster, context.seconds(10))
                     .usage()
                     .serverMicros());
-            LoadResult result = SetLoad.BASE.run(cluster, context.seconds(10));
+            LoadResult result = SetCommandLoad.BASE.run(cluster, context.seconds(10));
             pipelinedCpu.add(result.usage().serverMicros());
             rate.add(result.perSecond());
             connectionCpu.add(cpuPerNewConnection(cluster));
@@ -66,17 +66,17 @@ final class TlsOverheadScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
         Path certificate = context.folder().resolve("node.crt");
         Path key = context.folder().resolve("node.key");
         makeCertificate(certificate, key);
-        try (HuckCluster plain = context.cluster(3);
-                HuckCluster secure = context.cluster(
+        try (BenchmarkedHuckCluster plain = context.cluster(3);
+                BenchmarkedHuckCluster secure = context.cluster(
                         3, "--tls-cert", "" + certificate, "--tls-key", "" + key, "--tls-ca", "" + certificate)) {
             ClusterCosts without = new ClusterCosts(plain);
             ClusterCosts with = new ClusterCosts(secure);
             for (ClusterCosts each : List.of(without, with)) {
-                SetLoad.BASE.warmUp(each.cluster, context.seconds(30));
+                SetCommandLoad.BASE.warmUp(each.cluster, context.seconds(30));
             }
             for (int i = 0; i < ROUNDS; i++) {
                 without.add(context);

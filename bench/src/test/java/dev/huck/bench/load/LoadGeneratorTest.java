@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.bench.load.protocol.OperationMix;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +22,7 @@ class LoadGeneratorTest {
     void mixedLoadReadsTheKeysItWroteAndGetsNoErrors() throws IOException {
         try (FakeRespServer server = new FakeRespServer()) {
             LoadResult result = run(new LoadSpec(
-                    List.of(server.address()), 3, 4, OperationMix.MIXED, 100, 50, true, 0.05, SECONDS, 0, null));
+                    List.of(server.address()), 3, 4, LoadOperationMix.MIXED, 100, 50, true, 0.05, SECONDS, 0, null));
             assertTrue(result.perSecond() > 0);
             assertTrue(result.latency().p50() > 0);
             assertTrue(server.sets.get() > 50, "more than the keys that were set at first");
@@ -50,7 +50,7 @@ class LoadGeneratorTest {
             // Only one operation is in flight during the stall. But 120 of the 600 operations are scheduled in the
             // stall's first half, and their waiting time must count.
             LoadResult result = run(new LoadSpec(
-                    List.of(server.address()), 1, 1, OperationMix.SET, 1, 1, false, 0, SECONDS, 400, null));
+                    List.of(server.address()), 1, 1, LoadOperationMix.SET, 1, 1, false, 0, SECONDS, 400, null));
             assertTrue(stalled.get());
             assertTrue(result.latency().p90() > STALL_MILLIS * 1_000 / 2, () -> "p90: " + result.latency());
         }
@@ -71,7 +71,7 @@ class LoadGeneratorTest {
             }
         }) {
             LoadResult result = run(new LoadSpec(
-                    List.of(server.address()), 1, 2, OperationMix.KEY_PUT, 10, 10, false, 0, SECONDS, 0, null));
+                    List.of(server.address()), 1, 2, LoadOperationMix.KEY_PUT, 10, 10, false, 0, SECONDS, 0, null));
             assertTrue(puts.get() > 5, () -> puts + " puts");
             assertEquals(0, result.unanswered());
         }
@@ -86,7 +86,7 @@ class LoadGeneratorTest {
             }
         }) {
             LoadSpec load =
-                    new LoadSpec(List.of(server.address()), 2, 16, OperationMix.SET, 10, 10, false, 0, 5, 0, null);
+                    new LoadSpec(List.of(server.address()), 2, 16, LoadOperationMix.SET, 10, 10, false, 0, 5, 0, null);
             IOException failure = assertThrows(IOException.class, () -> run(load));
             assertTrue(failure.getMessage().contains("TRY 127.0.0.1:7481"), failure::getMessage);
         }

@@ -14,7 +14,7 @@ class BenchmarkReportTest {
     @Test
     void reportWritesResultsAsReadableJsonMarkdownAndHtml(@TempDir Path folder) throws IOException {
         BenchmarkCase low = BenchmarkCase.BASE.with(Durability.LOW);
-        RoundResultCollector tally = new RoundResultCollector();
+        BenchmarkRoundCollector tally = new BenchmarkRoundCollector();
         tally.add(1, BenchmarkCase.BASE.onRedis(), FakeBenchmarkResults.figures(1_234, 2));
         tally.add(1, BenchmarkCase.BASE, FakeBenchmarkResults.figures(617, 8));
         tally.add(2, low, FakeBenchmarkResults.figures(800, 7));

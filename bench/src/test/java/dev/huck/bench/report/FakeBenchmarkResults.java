@@ -16,13 +16,13 @@ final class FakeBenchmarkResults {
      * time each.
      */
     static BenchmarkResults of(double perSecond, double serverMicros) {
-        RoundResultCollector tally = new RoundResultCollector();
+        BenchmarkRoundCollector tally = new BenchmarkRoundCollector();
         tally.add(1, BenchmarkCase.BASE.onRedis(), figures(100, 2));
         tally.add(1, BenchmarkCase.BASE, figures(perSecond, serverMicros));
         return of(tally);
     }
 
-    static BenchmarkResults of(RoundResultCollector tally) {
+    static BenchmarkResults of(BenchmarkRoundCollector tally) {
         return new BenchmarkResults(
                 Map.of("commit", "<none>"),
                 Map.of("disk", new OperationTimings(1, 2, 3)),

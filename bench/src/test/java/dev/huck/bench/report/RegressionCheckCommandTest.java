@@ -21,7 +21,7 @@ class RegressionCheckCommandTest {
     @BeforeEach
     void keepABaseline() throws IOException {
         baseline = folder.resolve("baseline.json");
-        new RegressionBaseline(0.2, Map.of(), Map.of()).write(baseline);
+        new PerformanceRegressionBaseline(0.2, Map.of(), Map.of()).write(baseline);
         assertEquals(0, check(FakeBenchmarkResults.of(50, 8), "--accept"));
     }
 
@@ -41,7 +41,7 @@ class RegressionCheckCommandTest {
     @Test
     void checkFailsWhenABaselineCaseCouldNotBeMeasured() throws IOException {
         BenchmarkCase other = BenchmarkCase.BASE.with(50, 1);
-        RoundResultCollector both = new RoundResultCollector();
+        BenchmarkRoundCollector both = new BenchmarkRoundCollector();
         for (BenchmarkCase cell : new BenchmarkCase[] {BenchmarkCase.BASE, other}) {
             both.add(1, cell.onRedis(), FakeBenchmarkResults.figures(100, 2));
             both.add(1, cell, FakeBenchmarkResults.figures(50, 8));
@@ -49,7 +49,7 @@ class RegressionCheckCommandTest {
         assertEquals(0, check(FakeBenchmarkResults.of(both), "--accept"));
         assertEquals(0, check(FakeBenchmarkResults.of(50, 8)), "a run that did not try to measure it");
 
-        RoundResultCollector failed = new RoundResultCollector();
+        BenchmarkRoundCollector failed = new BenchmarkRoundCollector();
         failed.add(1, BenchmarkCase.BASE.onRedis(), FakeBenchmarkResults.figures(100, 2));
         failed.add(1, BenchmarkCase.BASE, FakeBenchmarkResults.figures(50, 8));
         failed.addFailure(other, "no leader");
@@ -59,9 +59,9 @@ class RegressionCheckCommandTest {
     @Test
     void checkFailsWhenABaselineCaseHasNoRedisMeasurement() throws IOException {
         BenchmarkCase other = BenchmarkCase.BASE.with(50, 1);
-        RoundResultCollector both = new RoundResultCollector();
-        RoundResultCollector alone = new RoundResultCollector();
-        for (RoundResultCollector tally : new RoundResultCollector[] {both, alone}) {
+        BenchmarkRoundCollector both = new BenchmarkRoundCollector();
+        BenchmarkRoundCollector alone = new BenchmarkRoundCollector();
+        for (BenchmarkRoundCollector tally : new BenchmarkRoundCollector[] {both, alone}) {
             tally.add(1, BenchmarkCase.BASE.onRedis(), FakeBenchmarkResults.figures(100, 2));
             tally.add(1, BenchmarkCase.BASE, FakeBenchmarkResults.figures(50, 8));
             tally.add(1, other, FakeBenchmarkResults.figures(50, 8));
@@ -73,7 +73,7 @@ class RegressionCheckCommandTest {
 
     @Test
     void checkFailsWhenResultsAndBaselineHaveNoCaseInCommon() throws IOException {
-        assertEquals(1, check(FakeBenchmarkResults.of(new RoundResultCollector())));
+        assertEquals(1, check(FakeBenchmarkResults.of(new BenchmarkRoundCollector())));
     }
 
     private int check(BenchmarkResults results, String... more) throws IOException {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.cluster.ClusterBenchOptions;
-import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ScenarioSkippedException;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class ScenarioReportTest {
             }
 
             @Override
-            public void run(ScenarioContext context, Consumer<ScenarioResult> found) throws IOException {
+            public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> found) throws IOException {
                 found.accept(FOUND);
                 Path node = Files.createDirectories(
                         context.folder().resolve("server1").resolve("2"));
@@ -76,7 +76,8 @@ class ScenarioReportTest {
         ScratchFolder scratch = new ScratchFolder(folder.resolve("run"));
         try (ChildProcesses children = new ChildProcesses(scratch)) {
             Path own = Files.createDirectories(scratch.folder().resolve("fake"));
-            findings.runScenario(fake, new ScenarioContext(children, new ClusterBenchOptions().launcher(), own, true));
+            findings.runScenario(
+                    fake, new BenchmarkScenarioContext(children, new ClusterBenchOptions().launcher(), own, true));
         }
     }
 }

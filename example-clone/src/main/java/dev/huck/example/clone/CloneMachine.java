@@ -2,9 +2,9 @@ package dev.huck.example.clone;
 
 import dev.huck.example.clone.command.blocking.PopRedelivery;
 import dev.huck.example.clone.command.dump.DumpRestoreCommands;
-import dev.huck.example.clone.command.dump.ImportCommands;
-import dev.huck.example.clone.command.dump.ImportProgress;
-import dev.huck.example.clone.command.dump.SyncCommand;
+import dev.huck.example.clone.command.dump.RdbSyncCommand;
+import dev.huck.example.clone.command.dump.RedisImportCommands;
+import dev.huck.example.clone.command.dump.RedisImportProgress;
 import dev.huck.example.clone.command.geo.GeoCommands;
 import dev.huck.example.clone.command.geo.GeoSearchCommands;
 import dev.huck.example.clone.command.hash.HashCommands;
@@ -19,7 +19,7 @@ import dev.huck.example.clone.command.key.SortCommand;
 import dev.huck.example.clone.command.list.ListCommands;
 import dev.huck.example.clone.command.list.ListIndexCommands;
 import dev.huck.example.clone.command.list.ListMoveAndPopCommands;
-import dev.huck.example.clone.command.memory.HeapSizeReporter;
+import dev.huck.example.clone.command.memory.HeapSizeProposer;
 import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.memory.MemoryUsageCommand;
 import dev.huck.example.clone.command.memory.WriteGrowthLimiter;
@@ -27,9 +27,9 @@ import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.script.ScriptEngineLoader;
 import dev.huck.example.clone.command.set.SetAlgebraCommands;
 import dev.huck.example.clone.command.set.SetCommands;
-import dev.huck.example.clone.command.stream.PendingEntryCommands;
 import dev.huck.example.clone.command.stream.StreamClaimCommands;
 import dev.huck.example.clone.command.stream.StreamCommands;
+import dev.huck.example.clone.command.stream.StreamPendingEntryCommands;
 import dev.huck.example.clone.command.stream.XgroupCommands;
 import dev.huck.example.clone.command.stream.XinfoCommands;
 import dev.huck.example.clone.command.stream.XreadCommand;
@@ -50,8 +50,8 @@ import dev.huck.example.clone.command.zset.SortedSetPopCommands;
 import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.KeyspaceSnapshotFormat;
 import dev.huck.example.clone.store.ReadyKeys;
-import dev.huck.example.clone.store.SnapshotFormat;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -74,14 +74,14 @@ public final class CloneMachine implements Machine {
     private final ScriptCommands scripts;
     private final KeyEvictor eviction;
     private final PopRedelivery redelivery;
-    private final HeapSizeReporter heapSize;
-    private final ImportCommands imports;
-    private final SyncCommand exports;
+    private final HeapSizeProposer heapSize;
+    private final RedisImportCommands imports;
+    private final RdbSyncCommand exports;
     private final CommandTable commands;
 
     /** Creates an empty state machine that does not depend on the heap size of this process. */
     public CloneMachine() {
-        this(HeapSizeReporter.UNKNOWN);
+        this(HeapSizeProposer.UNKNOWN);
     }
 
     /**
@@ -95,12 +95,12 @@ public final class CloneMachine implements Machine {
         eviction = new KeyEvictor(database);
         transactions = new TransactionCommands(database, readyKeys, eviction);
         scripts = new ScriptCommands(database, readyKeys, eviction);
-        imports = new ImportCommands(database, readyKeys, scripts);
-        exports = new SyncCommand(database, scripts);
+        imports = new RedisImportCommands(database, readyKeys, scripts);
+        exports = new RdbSyncCommand(database, scripts);
         redelivery = new PopRedelivery(database);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth);
-        heapSize = new HeapSizeReporter(database, commands, heap, System::nanoTime);
+        heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
         growth.setCommandTable(commands);
         imports.setCommandTable(commands);
         eviction.setCommandTable(commands);
@@ -162,12 +162,12 @@ public final class CloneMachine implements Machine {
     public Snapshot snapshot() {
         Database.CapturedDatabases image = database.capture();
         ScriptCommands.CapturedScripts known = scripts.capture();
-        ImportProgress progress = imports.capture();
+        RedisImportProgress progress = imports.capture();
         PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
-                SnapshotFormat.write(image, out);
+                KeyspaceSnapshotFormat.write(image, out);
                 known.write(out, progress.isActive() || !unconfirmed.isEmpty());
                 progress.write(out, !unconfirmed.isEmpty());
                 unconfirmed.write(out);
@@ -182,7 +182,7 @@ public final class CloneMachine implements Machine {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        SnapshotFormat.read(in, database);
+        KeyspaceSnapshotFormat.read(in, database);
         scripts.restore(in);
         imports.restore(in);
         redelivery.restore(in);
@@ -280,7 +280,7 @@ public final class CloneMachine implements Machine {
         groups.declare(table);
         new XreadCommand(database, streams, readyKeys).declare(table);
         new XreadgroupCommand(database, streams, groups, readyKeys).declare(table);
-        new PendingEntryCommands(streams).declare(table);
+        new StreamPendingEntryCommands(streams).declare(table);
         new StreamClaimCommands(streams, groups).declare(table);
         new XinfoCommands(streams).declare(table);
         transactions.declare(table);
@@ -289,7 +289,7 @@ public final class CloneMachine implements Machine {
         new ObjectCommands(database).declare(table);
         new DumpRestoreCommands(database, readyKeys).declare(table);
         imports.declare(table);
-        SyncCommand.declare(table);
+        RdbSyncCommand.declare(table);
         return table.build();
     }
 }

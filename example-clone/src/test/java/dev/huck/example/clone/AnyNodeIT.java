@@ -59,7 +59,7 @@ class AnyNodeIT {
     @Test
     void redisCliWorksInEveryModeAgainstAFollower() throws Exception {
         RequiredPrograms.require("redis-cli");
-        SharedCluster.reset(shared);
+        SharedTestCluster.reset(shared);
         String port = "" + follower(shared).port();
         assertEquals("OK\n", cli("", port, "SET", "a", "1"));
         assertEquals("2\n", cli("", port, "-3", "INCR", "a"));
@@ -74,7 +74,7 @@ class AnyNodeIT {
     /** Commands that arrive at any node during a leadership transfer are delayed instead of failing. */
     @Test
     void clientsSeeNoErrorDuringLeadershipTransfer() throws Exception {
-        SharedCluster.reset(shared);
+        SharedTestCluster.reset(shared);
         AtomicBoolean stopped = new AtomicBoolean();
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
@@ -122,7 +122,7 @@ class AnyNodeIT {
     @Test
     @Tag("ci")
     void lettuceReconnectsWithoutErrorWhenItsNodeShutsDown() throws Exception {
-        NodeProcess leader = SharedCluster.reset(shared);
+        NodeProcess leader = SharedTestCluster.reset(shared);
         RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
         ExecutorService threads = Executors.newSingleThreadExecutor();
         try (StatefulRedisConnection<String, String> connection = client.connect()) {

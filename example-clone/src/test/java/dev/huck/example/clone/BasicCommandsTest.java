@@ -21,7 +21,7 @@ class BasicCommandsTest {
     private static final Result NOT_A_NUMBER = new Result.Error("ERR value is not an integer or out of range");
     private static final Result OVERFLOW = new Result.Error("ERR increment or decrement would overflow");
 
-    private CommandSender node;
+    private TestCommandSender node;
 
     @BeforeEach
     void openNode() throws Exception {
@@ -29,7 +29,7 @@ class BasicCommandsTest {
     }
 
     /** Opens the node that runs the commands. A subclass may supply another kind of node. */
-    CommandSender open() throws Exception {
+    TestCommandSender open() throws Exception {
         return new SynchronousTestNode(new CloneMachine());
     }
 

@@ -70,7 +70,7 @@ class BlockingPopFailoverIT {
 
     /** Resets the shared cluster and returns its leader. */
     private static NodeProcess resetShared() throws Exception {
-        NodeProcess leader = SharedCluster.reset(shared);
+        NodeProcess leader = SharedTestCluster.reset(shared);
         for (NodeProcess node : shared.nodes()) {
             awaitBlocked(node, 0);
         }

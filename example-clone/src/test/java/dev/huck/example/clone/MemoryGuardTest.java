@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.command.memory.HeapSizeReporter;
+import dev.huck.example.clone.command.memory.HeapSizeProposer;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
@@ -258,8 +258,8 @@ class MemoryGuardTest {
         CommandTable table = CommandTable.builder()
                 .write("touch", Arity.arity(0), (context, command, reply) -> reply.ok())
                 .build();
-        HeapSizeReporter size =
-                new HeapSizeReporter(machine.database(), table, HEAP, () -> TimeUnit.SECONDS.toNanos(now[0]));
+        HeapSizeProposer size =
+                new HeapSizeProposer(machine.database(), table, HEAP, () -> TimeUnit.SECONDS.toNanos(now[0]));
         for (int second : new int[] {0, 1, 59, 60}) {
             now[0] = second;
             size.beforeCommand(caller, Command.of("touch"));

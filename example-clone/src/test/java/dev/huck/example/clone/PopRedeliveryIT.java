@@ -58,9 +58,9 @@ class PopRedeliveryIT {
 
     @Test
     void noJobIsLostWhenTheLeaderThatServesTheWorkersIsKilled() throws Exception {
-        NodeProcess leader = SharedCluster.reset(shared);
+        NodeProcess leader = SharedTestCluster.reset(shared);
         NodeProcess follower = shared.others(leader).get(0);
-        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        UnsentPopReplyCrashIT.redeliverAfter(leader, 3_600_000);
         List<Future<?>> workers = startWork(leader, leader);
         leader.kill();
         for (Future<?> worker : workers) {
@@ -68,7 +68,7 @@ class PopRedeliveryIT {
         }
         assertTrue(received.size() < JOBS, "the leader was killed too late");
 
-        UnsentReplyIT.redeliverAfter(shared.awaitLeader(), 1000);
+        UnsentPopReplyCrashIT.redeliverAfter(shared.awaitLeader(), 1000);
         await("the rest", () -> takeAll(follower));
         Set<Object> distinct = new HashSet<>(received);
         System.out.printf("%d of %d jobs were given out twice%n", received.size() - distinct.size(), JOBS);
@@ -78,7 +78,7 @@ class PopRedeliveryIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void noJobIsDeliveredTwiceWhenTheWorkersNodeShutsDownCleanly(boolean atLeader) throws Exception {
-        SharedCluster.reset(shared);
+        SharedTestCluster.reset(shared);
         stopUnderWorkers(shared, atLeader);
     }
 
@@ -92,7 +92,7 @@ class PopRedeliveryIT {
     private void stopUnderWorkers(ClusterProcesses cluster, boolean atLeader) throws Exception {
         NodeProcess leader = cluster.awaitLeader();
         NodeProcess stopped = atLeader ? leader : cluster.others(leader).get(0);
-        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        UnsentPopReplyCrashIT.redeliverAfter(leader, 3_600_000);
         List<Future<?>> workers = startWork(leader, stopped);
         assertEquals(0, stopped.terminate(), stopped.stderr());
         for (Future<?> worker : workers) {
@@ -101,7 +101,7 @@ class PopRedeliveryIT {
         assertTrue(received.size() < JOBS, "the node was stopped too late");
 
         NodeProcess next = cluster.awaitLeader(cluster.alive());
-        UnsentReplyIT.redeliverAfter(next, 1000);
+        UnsentPopReplyCrashIT.redeliverAfter(next, 1000);
         await("the rest", () -> takeAll(next));
         assertEquals(JOBS, new HashSet<>(received).size());
         assertEquals(JOBS, received.size());
@@ -146,10 +146,10 @@ class PopRedeliveryIT {
     void popIsNotConfirmedWhileItsReplyIsStillBufferedInTheNode() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder)) {
             NodeProcess node = cluster.grow(1).awaitLeader();
-            UnsentReplyIT.redeliverAfter(node, 1000);
+            UnsentPopReplyCrashIT.redeliverAfter(node, 1000);
             assertEquals(1L, node.ask("RPUSH", "jobs", "x".repeat(20 << 20)));
             try (Socket stuck = new Socket()) {
-                UnsentReplyIT.beginPop(stuck, node);
+                UnsentPopReplyCrashIT.beginPop(stuck, node);
                 await("the element", () -> node.ask("LLEN", "jobs").equals(1L) ? true : null);
             }
         }
@@ -159,9 +159,9 @@ class PopRedeliveryIT {
     void nodeRedeliversAnUnconfirmedPopThatItKnowsOnlyFromASnapshot() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder, "--log-tail", "0")) {
             NodeProcess first = cluster.grow(1).awaitLeader();
-            UnsentReplyIT.redeliverAfter(first, 3_600_000);
-            assertEquals(1L, first.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
-            UnsentReplyIT.killDuringPop(first);
+            UnsentPopReplyCrashIT.redeliverAfter(first, 3_600_000);
+            assertEquals(1L, first.ask("RPUSH", "jobs", UnsentPopReplyCrashIT.JOB));
+            UnsentPopReplyCrashIT.killDuringPop(first);
             first.start();
             KeyAssertions.compactLog(cluster.awaitLeader());
 
@@ -170,8 +170,8 @@ class PopRedeliveryIT {
             assertEquals("OK", cluster.awaitLeader().ask("RAFTREMOVEPEER", first.address()));
             cluster.awaitLeader(List.of(second));
             assertEquals(0L, second.askWithRetry("LLEN", "jobs"));
-            UnsentReplyIT.redeliverAfter(second, 1000);
-            UnsentReplyIT.awaitJob(second);
+            UnsentPopReplyCrashIT.redeliverAfter(second, 1000);
+            UnsentPopReplyCrashIT.awaitJob(second);
         }
     }
 
@@ -179,27 +179,27 @@ class PopRedeliveryIT {
     void unconfirmedPopIsKeptDuringAProtocolDowngradeAndRedeliveredAfterwards() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder)) {
             NodeProcess node = cluster.grow(1).awaitLeader();
-            UnsentReplyIT.redeliverAfter(node, 3_600_000);
-            assertEquals(1L, node.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
-            UnsentReplyIT.killDuringPop(node);
+            UnsentPopReplyCrashIT.redeliverAfter(node, 3_600_000);
+            assertEquals(1L, node.ask("RPUSH", "jobs", UnsentPopReplyCrashIT.JOB));
+            UnsentPopReplyCrashIT.killDuringPop(node);
 
             node.withOption("--protocol-max", "2").start();
             cluster.awaitConfig("protocol", 2L);
-            UnsentReplyIT.redeliverAfter(node, 1000);
+            UnsentPopReplyCrashIT.redeliverAfter(node, 1000);
             KeyAssertions.compactLog(node);
             assertEquals(0L, node.askWithRetry("LLEN", "jobs"));
             assertEquals("1", node.info("stats").get("unconfirmed_pops"));
 
             assertEquals(0, node.terminate(), node.stderr());
             node.withoutOption("--protocol-max").start();
-            UnsentReplyIT.awaitJob(node);
+            UnsentPopReplyCrashIT.awaitJob(node);
         }
     }
 
     @Test
     void everyNodeConfirmsThePopsThatItsClientsReceived() throws Exception {
-        NodeProcess leader = SharedCluster.reset(shared);
-        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        NodeProcess leader = SharedTestCluster.reset(shared);
+        UnsentPopReplyCrashIT.redeliverAfter(leader, 3_600_000);
         for (NodeProcess node : shared.nodes()) {
             try (RespTestClient wire = new RespTestClient(node.port())) {
                 for (int i = 0; i < 20; i++) {

@@ -2,7 +2,7 @@ package dev.huck.example.clone;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.huck.example.clone.command.script.ScriptCache;
+import dev.huck.example.clone.command.script.ReplicatedScriptCache;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandArgument;
@@ -287,7 +287,7 @@ final class RandomCommandGenerator {
             case "timeout" -> any(TIMEOUTS);
             case "type" -> any("string", "list", "LIST", "hash", "set", "zset", "stream");
             case "script" -> any(SCRIPTS);
-            case "sha1" -> ScriptCache.name(any(SCRIPTS).getBytes(ISO_8859_1));
+            case "sha1" -> ReplicatedScriptCache.name(any(SCRIPTS).getBytes(ISO_8859_1));
             case "function" -> any("f", "g", "nothing");
             case "arg" -> any(TEXTS);
             case "cursor" -> any("0", "0", "0", "x");

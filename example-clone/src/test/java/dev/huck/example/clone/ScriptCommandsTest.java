@@ -5,7 +5,7 @@ import static dev.huck.example.clone.ExpectedResults.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.command.script.ScriptCache;
+import dev.huck.example.clone.command.script.ReplicatedScriptCache;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
@@ -146,7 +146,9 @@ class ScriptCommandsTest {
         assertEquals(
                 new Result.Int(6),
                 restored.send(
-                        "EVALSHA", ScriptCache.name("return 6".getBytes(java.nio.charset.StandardCharsets.UTF_8)), 0));
+                        "EVALSHA",
+                        ReplicatedScriptCache.name("return 6".getBytes(java.nio.charset.StandardCharsets.UTF_8)),
+                        0));
         assertEquals(new Result.Int(7), restored.send("FCALL", "f", 0));
         assertEquals(OK, restored.send("SCRIPT", "FLUSH"));
         assertEquals(NO_SCRIPT, restored.send("EVALSHA", sha, 0));
@@ -206,7 +208,7 @@ class ScriptCommandsTest {
 
     @Test
     void scriptInATransactionRunsAsOneOfItsCommands() {
-        CommandSender client = node.connect();
+        TestCommandSender client = node.connect();
         client.line("MULTI");
         client.send("EVAL", "return redis.call('INCR', KEYS[1])", 1, "a");
         client.send("EVAL", "return redis.call('LPUSH', KEYS[1], 1)", 1, "a");

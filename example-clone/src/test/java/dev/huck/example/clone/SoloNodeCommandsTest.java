@@ -16,7 +16,7 @@ class SoloNodeCommandsTest extends BasicCommandsTest {
     private SoloNode solo;
 
     @Override
-    CommandSender open() throws Exception {
+    TestCommandSender open() throws Exception {
         solo = new SoloNode(folder, CloneMachine::new);
         Client client = solo.client();
         return (name, arguments) -> {

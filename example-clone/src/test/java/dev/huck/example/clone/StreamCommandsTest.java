@@ -3,7 +3,7 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.btree.PrefixRange;
+import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.util.Arrays;
@@ -81,7 +81,7 @@ class StreamCommandsTest {
         CloneMachine machine = new CloneMachine();
         SynchronousTestNode other = new SynchronousTestNode(machine);
         ask(other, "XGROUP CREATE s kept $ MKSTREAM");
-        PrefixRange parts = machine.database().elements().collection(1);
+        BTreePrefixView parts = machine.database().elements().collection(1);
         assertEquals(1, parts.size());
         for (int i = 1; i <= 250; i++) {
             ask(other, "XADD s " + i + " f v");

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * write, applies the command from its encoded bytes. The clock advances only when a test advances it, and blocking
  * commands time out immediately.
  */
-final class SynchronousTestNode implements CommandSender {
+final class SynchronousTestNode implements TestCommandSender {
     private static final long NANOS = 1_000_000;
 
     private final Machine machine;
@@ -200,7 +200,7 @@ final class SynchronousTestNode implements CommandSender {
     }
 
     /** A client connection, with the state that the state machine attaches to it. */
-    final class TestClient implements Caller, CommandSender {
+    final class TestClient implements Caller, TestCommandSender {
         private @Nullable Object attachment;
         private int database;
 

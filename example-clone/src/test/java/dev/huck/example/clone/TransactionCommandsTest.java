@@ -22,8 +22,8 @@ class TransactionCommandsTest {
             new Result.Error("EXECABORT Transaction discarded because of previous errors.");
 
     private final SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
-    private final CommandSender client = node.connect();
-    private final CommandSender other = node.connect();
+    private final TestCommandSender client = node.connect();
+    private final TestCommandSender other = node.connect();
 
     @Test
     void queuedCommandsAreOneLogEntryAndRunTogether() {

@@ -29,7 +29,7 @@ class TransactionFailoverIT {
 
     @Test
     void transactionStartedUnderOneLeaderCompletesUnderTheNext() throws Exception {
-        NodeProcess leader = SharedCluster.reset(cluster);
+        NodeProcess leader = SharedTestCluster.reset(cluster);
         List<NodeProcess> others = cluster.others(leader);
         awaitTransactions(others.get(0));
         try (RespTestClient untouched = new RespTestClient(others.get(0).port());
@@ -48,7 +48,7 @@ class TransactionFailoverIT {
 
     @Test
     void waitBlocksAndExecReportsUnknownOutcomeWithoutEnoughNodes() throws Exception {
-        NodeProcess leader = SharedCluster.reset(cluster);
+        NodeProcess leader = SharedTestCluster.reset(cluster);
         List<NodeProcess> others = cluster.others(leader);
         awaitTransactions(leader);
         try (RespTestClient client = new RespTestClient(leader.port())) {

@@ -21,7 +21,7 @@ final class ChronicleLogReader implements Closeable {
 
     // The number of the current run of entries, and the queue position of the last record read from it.
     private int run;
-    private long reached = QueuePosition.NONE;
+    private long reached = ChronicleQueuePosition.NONE;
 
     /** Why the first unreadable entry could not be read. */
     private @Nullable String damage;
@@ -67,9 +67,9 @@ final class ChronicleLogReader implements Closeable {
     /** Returns the first readable entry at or after an index, or null if there is none or its segment was deleted. */
     private @Nullable LogEntry nextIntactEntry(long from) throws IOException {
         while (run < log.runs().size()) {
-            EntryRun current = log.runs().get(run);
+            SameTermEntryRun current = log.runs().get(run);
             long lastPlace = current.queuePosition() + (log.lastIndexOfRun(run) - current.firstIndex());
-            ChronicleSegmentReader segment = reached == QueuePosition.NONE ? open(current) : reader;
+            ChronicleSegmentReader segment = reached == ChronicleQueuePosition.NONE ? open(current) : reader;
             if (segmentDeleted) {
                 return null;
             }
@@ -89,7 +89,7 @@ final class ChronicleLogReader implements Closeable {
                 }
             }
             run++;
-            reached = QueuePosition.NONE;
+            reached = ChronicleQueuePosition.NONE;
         }
         return null;
     }
@@ -97,7 +97,7 @@ final class ChronicleLogReader implements Closeable {
     /**
      * Returns a reader positioned at the start of a run of entries, or null if the run is lost or its file is missing.
      */
-    private @Nullable ChronicleSegmentReader open(EntryRun start) throws IOException {
+    private @Nullable ChronicleSegmentReader open(SameTermEntryRun start) throws IOException {
         ChronicleSegment segment = start.segment();
         if (start.isLost() || segment == null) {
             recordDamage(String.valueOf(start.damage()));
@@ -126,7 +126,8 @@ final class ChronicleLogReader implements Closeable {
      * Reads the entry that begins with this record. Returns null if the record is damaged or belongs to another entry.
      */
     private @Nullable LogEntry readEntry(
-            ChronicleSegmentReader segment, EntryRun run, ChronicleRecordHeader first, long index) throws IOException {
+            ChronicleSegmentReader segment, SameTermEntryRun run, ChronicleRecordHeader first, long index)
+            throws IOException {
         ByteArrayOutputStream parts = new ByteArrayOutputStream(0);
         ChronicleRecordHeader header = first;
         for (int part = 0; ; part++) {
@@ -140,11 +141,11 @@ final class ChronicleLogReader implements Closeable {
                 recordDamage(segment.describeDamage());
                 return null;
             }
-            if (header.type() == RecordType.ENTRY && part == 0) {
+            if (header.type() == ChronicleRecordType.ENTRY && part == 0) {
                 return new LogEntry(index, run.term(), payload.copy());
             }
             parts.write(payload.bytes(), payload.offset(), payload.length());
-            if (header.type() == RecordType.ENTRY) {
+            if (header.type() == ChronicleRecordType.ENTRY) {
                 return new LogEntry(index, run.term(), parts.toByteArray());
             }
             header = segment.next();
@@ -157,7 +158,7 @@ final class ChronicleLogReader implements Closeable {
                 && header.term() == term
                 && header.queuePosition() == first.queuePosition() + part
                 && header.part() == part
-                && (header.type() == RecordType.ENTRY || header.type() == RecordType.PART);
+                && (header.type() == ChronicleRecordType.ENTRY || header.type() == ChronicleRecordType.PART);
     }
 
     @Override

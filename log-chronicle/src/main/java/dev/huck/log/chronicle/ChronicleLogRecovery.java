@@ -80,8 +80,8 @@ final class ChronicleLogRecovery {
     }
 
     private void finish(Path directory, int newest) throws CorruptLogException {
-        if (QueuePosition.segment(mark.queuePosition()) > newest) {
-            noteMissingSegments(directory, newest, QueuePosition.segment(mark.queuePosition()) + 1);
+        if (ChronicleQueuePosition.segment(mark.queuePosition()) > newest) {
+            noteMissingSegments(directory, newest, ChronicleQueuePosition.segment(mark.queuePosition()) + 1);
             applySyncMarker(true);
         }
         if (boundsUncertain) {
@@ -116,10 +116,10 @@ final class ChronicleLogRecovery {
                 && bounds.last().index() <= log.last().index();
         log = simple ? log.withBounds(bounds) : restrictToBounds(bounds);
         boundsUncertain = false;
-        EntryRun newest =
+        SameTermEntryRun newest =
                 log.runs().size() == 0 ? null : log.runs().get(log.runs().size() - 1);
         if (newest != null
-                && newest.term() != EntryRun.UNKNOWN_TERM
+                && newest.term() != SameTermEntryRun.UNKNOWN_TERM
                 && newest.term() != bounds.last().term()) {
             throw new CorruptLogException(
                     "entry " + bounds.last().index() + " has term " + newest.term() + ", but term "
@@ -131,9 +131,9 @@ final class ChronicleLogRecovery {
     /** Returns the entries read so far that lie within these bounds, with the gaps marked as lost. */
     private ChronicleLogView restrictToBounds(LogBounds bounds) {
         ChronicleLogView selected =
-                new ChronicleLogView(bounds.base(), bounds.base(), bounds.truncations(), EntryRunList.NONE);
+                new ChronicleLogView(bounds.base(), bounds.base(), bounds.truncations(), SameTermEntryRunList.NONE);
         for (int i = 0; i < log.runs().size(); i++) {
-            EntryRun run = log.runs().get(i);
+            SameTermEntryRun run = log.runs().get(i);
             long first = Math.max(run.firstIndex(), bounds.base().index() + 1);
             long end = Math.min(log.lastIndexOfRun(i), bounds.last().index());
             end = Math.min(end, bounds.truncations().firstTruncatedIndex(run.queuePosition()) - 1);
@@ -165,7 +165,7 @@ final class ChronicleLogRecovery {
         SegmentScan(ChronicleSegmentReader reader, boolean newest) {
             this.reader = reader;
             this.newest = newest;
-            this.queuePosition = QueuePosition.of(reader.segment().number(), 0);
+            this.queuePosition = ChronicleQueuePosition.of(reader.segment().number(), 0);
         }
 
         void run() throws IOException {
@@ -189,7 +189,8 @@ final class ChronicleLogRecovery {
                 reader.segment().setDataEnd(reader.end());
             }
             damageReason = reader.describeGap();
-            if (QueuePosition.segment(mark.queuePosition()) == reader.segment().number()
+            if (ChronicleQueuePosition.segment(mark.queuePosition())
+                            == reader.segment().number()
                     && mark.queuePosition() >= queuePosition) {
                 applySyncMarker(newest);
                 // The damaged end of the file is kept, so that tools can inspect it.
@@ -231,7 +232,7 @@ final class ChronicleLogRecovery {
                     if (payload != null) {
                         ChronicleLogRecovery.this.apply(
                                 LogBounds.decode(position, header.boundsChanges(), payload.buffer()),
-                                header.type() == RecordType.BOUNDS
+                                header.type() == ChronicleRecordType.BOUNDS
                                         ? header.boundsChanges() - 1
                                         : header.boundsChanges());
                     } else if (!isKnown || !position.equals(log.last())) {
@@ -270,7 +271,7 @@ final class ChronicleLogRecovery {
                 partialEntryDamage = damage;
             }
             parts = header.part() + 1;
-            if (header.type() == RecordType.ENTRY) {
+            if (header.type() == ChronicleRecordType.ENTRY) {
                 applyEntry(entry);
                 parts = 0;
             }

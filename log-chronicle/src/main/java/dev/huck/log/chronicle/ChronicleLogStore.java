@@ -108,7 +108,9 @@ final class ChronicleLogStore extends AbstractLogStore {
             throws IOException {
         ChronicleLogView log = ChronicleLogRecovery.recover(directory, segments, mark);
         ChronicleSegment newest = segments.isEmpty() ? null : segments.get(segments.size() - 1);
-        int number = 1 + Math.max(ChronicleSegment.newestQueue(directory), QueuePosition.segment(mark.queuePosition()));
+        int number = 1
+                + Math.max(
+                        ChronicleSegment.newestQueue(directory), ChronicleQueuePosition.segment(mark.queuePosition()));
         number = Math.max(number, newest == null ? 0 : newest.number() + 1);
         deleteEmptyQueues(directory, null);
         long dead = 0;

@@ -11,9 +11,10 @@ import dev.huck.raft.api.spi.LogPosition;
  * @param truncations the truncations, which are the only evidence that certain entry records are obsolete
  * @param runs where the entries are stored; the first run may also cover compacted entries
  */
-record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory truncations, EntryRunList runs) {
-    static final ChronicleLogView EMPTY =
-            new ChronicleLogView(LogPosition.START, LogPosition.START, TruncationHistory.NONE, EntryRunList.NONE);
+record ChronicleLogView(
+        LogPosition base, LogPosition last, LogTruncationHistory truncations, SameTermEntryRunList runs) {
+    static final ChronicleLogView EMPTY = new ChronicleLogView(
+            LogPosition.START, LogPosition.START, LogTruncationHistory.NONE, SameTermEntryRunList.NONE);
 
     // A read scans a run from its first entry, so this limits the number of bytes that a read has to skip.
     private static final int MAX_RUN_BYTES = 64 << 10;
@@ -30,8 +31,8 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
         if (index == last.index()) {
             return last;
         }
-        EntryRun run = runs.get(runs.find(index));
-        if (run.term() == EntryRun.UNKNOWN_TERM) {
+        SameTermEntryRun run = runs.get(runs.find(index));
+        if (run.term() == SameTermEntryRun.UNKNOWN_TERM) {
             throw new CorruptLogException(
                     "entry " + index + " and its term are lost, so the log can't begin or end with it: " + run.damage(),
                     index);
@@ -55,7 +56,7 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
     ChronicleLogView withEntry(LogPosition entry, ChronicleSegment segment, long queuePosition, long offset) {
         boolean continues = false;
         if (runs.size() > 0) {
-            EntryRun newest = runs.get(runs.size() - 1);
+            SameTermEntryRun newest = runs.get(runs.size() - 1);
             continues = !newest.isLost()
                     && newest.segment() == segment
                     && newest.term() == entry.term()
@@ -66,12 +67,15 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
                 entry,
                 continues
                         ? runs
-                        : runs.append(EntryRun.of(entry.index(), entry.term(), segment, queuePosition, offset)));
+                        : runs.append(
+                                SameTermEntryRun.of(entry.index(), entry.term(), segment, queuePosition, offset)));
     }
 
     /** Returns a view with one more entry, which is marked as damaged. */
     ChronicleLogView withDamaged(LogPosition entry, ChronicleSegment segment, long queuePosition, String damage) {
-        return with(entry, runs.append(new EntryRun(entry.index(), entry.term(), segment, queuePosition, 0, damage)));
+        return with(
+                entry,
+                runs.append(new SameTermEntryRun(entry.index(), entry.term(), segment, queuePosition, 0, damage)));
     }
 
     /**
@@ -81,7 +85,7 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
      */
     ChronicleLogView withLost(LogPosition entry, String reason) {
         ChronicleLogView before = withLostBefore(entry.index(), entry.term(), reason);
-        return before.with(entry, before.runs.append(EntryRun.lost(entry.index(), entry.term(), reason)));
+        return before.with(entry, before.runs.append(SameTermEntryRun.lost(entry.index(), entry.term(), reason)));
     }
 
     /**
@@ -94,18 +98,19 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
         }
         return with(
                 new LogPosition(index - 1, last.term()), // A lower bound for the term; the next entry corrects it.
-                runs.append(
-                        EntryRun.lost(last.index() + 1, term == last.term() ? term : EntryRun.UNKNOWN_TERM, reason)));
+                runs.append(SameTermEntryRun.lost(
+                        last.index() + 1, term == last.term() ? term : SameTermEntryRun.UNKNOWN_TERM, reason)));
     }
 
-    private ChronicleLogView with(LogPosition newLast, EntryRunList newRuns) {
+    private ChronicleLogView with(LogPosition newLast, SameTermEntryRunList newRuns) {
         return new ChronicleLogView(base, newLast, truncations, newRuns);
     }
 
     /** Returns a view with one more run, whose last entry has the index {@code end}. */
-    ChronicleLogView withRun(EntryRun run, long end) {
+    ChronicleLogView withRun(SameTermEntryRun run, long end) {
         return with(
-                new LogPosition(end, run.term() == EntryRun.UNKNOWN_TERM ? last.term() : run.term()), runs.append(run));
+                new LogPosition(end, run.term() == SameTermEntryRun.UNKNOWN_TERM ? last.term() : run.term()),
+                runs.append(run));
     }
 
     /** Returns a view without the entries from an index on. The term of the new last entry is left unknown. */
@@ -115,13 +120,13 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
         }
         LogPosition end = new LogPosition(index - 1, 0);
         return index <= base.index() + 1
-                ? new ChronicleLogView(end, end, truncations, EntryRunList.NONE)
+                ? new ChronicleLogView(end, end, truncations, SameTermEntryRunList.NONE)
                 : new ChronicleLogView(base, end, truncations, runs.endingAt(index - 1));
     }
 
     /** Returns a view with a new count of bounds changes, for changes whose records are lost. */
     ChronicleLogView withBoundsChanges(int changes) {
-        return new ChronicleLogView(base, last, new TruncationHistory(changes, truncations.truncations()), runs);
+        return new ChronicleLogView(base, last, new LogTruncationHistory(changes, truncations.truncations()), runs);
     }
 
     LogBounds bounds() {
@@ -142,8 +147,8 @@ record ChronicleLogView(LogPosition base, LogPosition last, TruncationHistory tr
     ChronicleLogView withBounds(LogBounds bounds) {
         long from = bounds.base().index();
         long to = bounds.last().index();
-        EntryRunList kept = to <= from
-                ? EntryRunList.NONE
+        SameTermEntryRunList kept = to <= from
+                ? SameTermEntryRunList.NONE
                 : runs.beginningAfter(from, last.index()).endingAt(to);
         return new ChronicleLogView(bounds.base(), bounds.last(), bounds.truncations(), kept);
     }

@@ -30,7 +30,7 @@ final class ChronicleLogWriter implements Closeable {
 
     // Null until the disk has enough free space to create the queue.
     private @Nullable ChronicleQueueWriter queue;
-    private @Nullable ActiveSegmentFile file;
+    private @Nullable ChronicleActiveSegmentFile file;
 
     // The newest segment that existed when the log was opened; null once that segment is synced.
     private @Nullable ChronicleSegment recoveredSegment;
@@ -90,7 +90,7 @@ final class ChronicleLogWriter implements Closeable {
     void syncRecoveredSegment() throws IOException {
         ChronicleSegment newest = recoveredSegment;
         if (newest != null) {
-            try (ActiveSegmentFile opened = new ActiveSegmentFile(newest.file(), disk)) {
+            try (ChronicleActiveSegmentFile opened = new ChronicleActiveSegmentFile(newest.file(), disk)) {
                 opened.truncate(newest.bytes());
                 opened.sync(true);
                 disk.syncDirectory(ChronicleSegment.queueOf(newest));
@@ -128,12 +128,15 @@ final class ChronicleLogWriter implements Closeable {
     }
 
     /** Writes and syncs the current segment's first record. */
-    private ActiveSegmentFile startSegment(ChronicleLogView view) throws IOException {
-        queuePosition = QueuePosition.of(segment.number(), 0);
+    private ChronicleActiveSegmentFile startSegment(ChronicleLogView view) throws IOException {
+        queuePosition = ChronicleQueuePosition.of(segment.number(), 0);
         boundsChanges = view.truncations().boundsChanges();
         writeRecord(
-                RecordType.SEGMENT, 0, view.last(), ByteSlice.of(view.bounds().encode()));
-        ActiveSegmentFile begun = new ActiveSegmentFile(segment.file(), disk);
+                ChronicleRecordType.SEGMENT,
+                0,
+                view.last(),
+                ByteSlice.of(view.bounds().encode()));
+        ChronicleActiveSegmentFile begun = new ChronicleActiveSegmentFile(segment.file(), disk);
         boolean synced = false;
         try {
             begun.preallocate(segment.bytes(), 0);
@@ -156,7 +159,7 @@ final class ChronicleLogWriter implements Closeable {
 
     /** Whether the current segment contains only its initial bounds record. */
     boolean isSegmentEmpty() {
-        return QueuePosition.sequence(queuePosition) <= 1;
+        return ChronicleQueuePosition.sequence(queuePosition) <= 1;
     }
 
     /** Whether the current segment has reached its maximum size. */
@@ -195,7 +198,8 @@ final class ChronicleLogWriter implements Closeable {
         int from = 0;
         do {
             int length = Math.min(ChronicleQueueWriter.MAX_PAYLOAD_BYTES, payload.length - from);
-            RecordType kind = from + length < payload.length ? RecordType.PART : RecordType.ENTRY;
+            ChronicleRecordType kind =
+                    from + length < payload.length ? ChronicleRecordType.PART : ChronicleRecordType.ENTRY;
             long at = write(kind, part, entry, new ByteSlice(payload, from, length));
             offset = part == 0 ? at : offset;
             part++;
@@ -212,11 +216,11 @@ final class ChronicleLogWriter implements Closeable {
     ChronicleLogView writeBounds(ChronicleLogView view, LogPosition base, LogPosition last) throws IOException {
         LogBounds ends = view.boundsAfterChange(base, last, queuePosition);
         boundsChanges = ends.truncations().boundsChanges();
-        write(RecordType.BOUNDS, 0, last, ByteSlice.of(ends.encode()));
+        write(ChronicleRecordType.BOUNDS, 0, last, ByteSlice.of(ends.encode()));
         return view.withBounds(ends);
     }
 
-    private long write(RecordType kind, int part, LogPosition position, ByteSlice payload) throws IOException {
+    private long write(ChronicleRecordType kind, int part, LogPosition position, ByteSlice payload) throws IOException {
         try {
             file().preallocate(segment.bytes(), ChronicleRecordCodec.HEADER_BYTES + payload.length());
             return writeRecord(kind, part, position, payload);
@@ -225,7 +229,8 @@ final class ChronicleLogWriter implements Closeable {
         }
     }
 
-    private long writeRecord(RecordType kind, int part, LogPosition position, ByteSlice payload) throws IOException {
+    private long writeRecord(ChronicleRecordType kind, int part, LogPosition position, ByteSlice payload)
+            throws IOException {
         codec.encode(kind, part, queuePosition, position, syncedPosition, boundsChanges, header, payload);
         long offset = queue().write(queuePosition, codec, header, payload);
         queuePosition++;
@@ -240,7 +245,11 @@ final class ChronicleLogWriter implements Closeable {
      */
     void repeatBounds(ChronicleLogView view) throws IOException {
         if (isStarted() && !isSegmentEmpty()) {
-            write(RecordType.SEGMENT, 0, view.last(), ByteSlice.of(view.bounds().encode()));
+            write(
+                    ChronicleRecordType.SEGMENT,
+                    0,
+                    view.last(),
+                    ByteSlice.of(view.bounds().encode()));
         }
     }
 
@@ -310,7 +319,7 @@ final class ChronicleLogWriter implements Closeable {
         return Objects.requireNonNull(queue);
     }
 
-    private ActiveSegmentFile file() {
+    private ChronicleActiveSegmentFile file() {
         return Objects.requireNonNull(file);
     }
 }

@@ -51,7 +51,7 @@ final class ChronicleRecordCodec {
 
     /** Writes a header at the start of an array, without its checksum; call {@link #writeHeaderChecksum} next. */
     void encode(
-            RecordType kind,
+            ChronicleRecordType kind,
             int part,
             long queuePosition,
             LogPosition position,
@@ -59,7 +59,7 @@ final class ChronicleRecordCodec {
             int boundsChanges,
             byte[] header,
             ByteSlice payload) {
-        boolean begun = QueuePosition.segment(syncedPosition) == QueuePosition.segment(queuePosition);
+        boolean begun = ChronicleQueuePosition.segment(syncedPosition) == ChronicleQueuePosition.segment(queuePosition);
         ByteBuffer.wrap(header)
                 .putInt(0)
                 .put(FORMAT)
@@ -68,7 +68,7 @@ final class ChronicleRecordCodec {
                 .putLong(queuePosition)
                 .putLong(position.index())
                 .putLong(position.term())
-                .putInt(begun ? QueuePosition.sequence(syncedPosition) + 1 : 0)
+                .putInt(begun ? ChronicleQueuePosition.sequence(syncedPosition) + 1 : 0)
                 .putInt(boundsChanges)
                 .putInt(payload.length())
                 .putInt(checksum(position.index(), position.term(), payload));
@@ -97,7 +97,7 @@ final class ChronicleRecordCodec {
         if (format != FORMAT) {
             throw new UnknownFormatException(format);
         }
-        RecordType kind = RecordType.of(buffer.get());
+        ChronicleRecordType kind = ChronicleRecordType.of(buffer.get());
         if (kind == null) {
             return null;
         }
@@ -109,7 +109,7 @@ final class ChronicleRecordCodec {
                 queuePosition,
                 buffer.getLong(),
                 buffer.getLong(),
-                QueuePosition.of(QueuePosition.segment(queuePosition), 0) + buffer.getInt() - 1,
+                ChronicleQueuePosition.of(ChronicleQueuePosition.segment(queuePosition), 0) + buffer.getInt() - 1,
                 buffer.getInt(),
                 buffer.getInt(),
                 buffer.getInt());

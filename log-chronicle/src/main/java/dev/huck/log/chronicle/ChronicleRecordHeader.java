@@ -16,7 +16,7 @@ import java.io.IOException;
  * @param payloadChecksum the CRC32C of index, term and payload
  */
 record ChronicleRecordHeader(
-        RecordType type,
+        ChronicleRecordType type,
         int part,
         long queuePosition,
         long index,

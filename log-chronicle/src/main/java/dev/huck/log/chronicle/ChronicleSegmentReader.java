@@ -74,7 +74,7 @@ final class ChronicleSegmentReader implements Closeable {
             ChronicleRecordHeader found = mayBeHeader(at(at + LENGTH_PREFIX_BYTES))
                     ? codec.decode(window, at(at + LENGTH_PREFIX_BYTES), at)
                     : null;
-            if (found != null && QueuePosition.segment(found.queuePosition()) == segment.number()) {
+            if (found != null && ChronicleQueuePosition.segment(found.queuePosition()) == segment.number()) {
                 offset = at;
                 next = align(end(found));
                 header = found;

@@ -33,7 +33,8 @@ final class ChronicleSyncMarker implements Closeable {
 
     /** The decoded content of the marker file. */
     private record MarkerContent(long queuePosition, LogBounds bounds, boolean current) {
-        static final MarkerContent NONE = new MarkerContent(QueuePosition.NONE, ChronicleLogView.EMPTY.bounds(), false);
+        static final MarkerContent NONE =
+                new MarkerContent(ChronicleQueuePosition.NONE, ChronicleLogView.EMPTY.bounds(), false);
     }
 
     // Not a FileChannel, because interrupting the writing thread would close it.
@@ -76,7 +77,7 @@ final class ChronicleSyncMarker implements Closeable {
     }
 
     /**
-     * Returns the synced queue position, or {@link QueuePosition#NONE} if the marker file is new, damaged or has another
+     * Returns the synced queue position, or {@link ChronicleQueuePosition#NONE} if the marker file is new, damaged or has another
      * format.
      */
     long queuePosition() {

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * @param last the position of the last entry, or the base if the log is empty
  * @param truncations the truncations, which tell which entry records between the bounds are obsolete
  */
-record LogBounds(LogPosition base, LogPosition last, TruncationHistory truncations) {
+record LogBounds(LogPosition base, LogPosition last, LogTruncationHistory truncations) {
     /** The minimum encoded size, which is the size of the base position. */
     static final int MIN_BYTES = 2 * Long.BYTES;
 
@@ -30,6 +30,6 @@ record LogBounds(LogPosition base, LogPosition last, TruncationHistory truncatio
         return new LogBounds(
                 new LogPosition(source.getLong(), source.getLong()),
                 last,
-                TruncationHistory.decode(boundsChanges, source));
+                LogTruncationHistory.decode(boundsChanges, source));
     }
 }

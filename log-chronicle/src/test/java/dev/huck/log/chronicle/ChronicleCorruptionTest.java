@@ -54,7 +54,10 @@ class ChronicleCorruptionTest {
             store.sync();
         }
         ChronicleSegment segment = ChronicleSegment.list(log).get(0);
-        long sector = ChronicleTestLogs.find(log, RecordType.ENTRY, 1_500).offset() / BadSector.BYTES * BadSector.BYTES;
+        long sector =
+                ChronicleTestLogs.find(log, ChronicleRecordType.ENTRY, 1_500).offset()
+                        / BadSector.BYTES
+                        * BadSector.BYTES;
         List<Long> lost = new ArrayList<>();
         List<Long> intact = new ArrayList<>();
         try (ChronicleSegmentReader whole = new ChronicleSegmentReader(segment)) {
@@ -86,7 +89,10 @@ class ChronicleCorruptionTest {
             store.sync();
             store.append(ChronicleTestLogs.entries(101, 3_000, 1));
         }
-        long sector = ChronicleTestLogs.find(log, RecordType.ENTRY, 1_500).offset() / BadSector.BYTES * BadSector.BYTES;
+        long sector =
+                ChronicleTestLogs.find(log, ChronicleRecordType.ENTRY, 1_500).offset()
+                        / BadSector.BYTES
+                        * BadSector.BYTES;
         List<ChronicleSegment> segments = ChronicleSegment.list(log);
         ChronicleSegment segment = segments.get(0);
         segment.release(new BadSector(segment.file(), sector));
@@ -244,7 +250,7 @@ class ChronicleCorruptionTest {
     private void assertLossAfterDamage(RecordCorruption damage, long index) throws IOException {
         Path copy = folder.resolve("of " + damage + " at " + index);
         copy(copy);
-        RecordLocation record = ChronicleTestLogs.find(copy, RecordType.ENTRY, index);
+        RecordLocation record = ChronicleTestLogs.find(copy, ChronicleRecordType.ENTRY, index);
         damage.applyTo(record);
         Map<String, String> before = contents(copy);
         try (ChronicleLogStore store = ChronicleTestLogs.open(copy)) {
@@ -291,7 +297,7 @@ class ChronicleCorruptionTest {
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             store.append(ChronicleTestLogs.entries(401, 420, 2));
         }
-        damage.applyTo(ChronicleTestLogs.find(directory, RecordType.ENTRY, 410));
+        damage.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 410));
         long last = damage.maxLostEntries == 0 ? 420 : 409;
         for (int i = 0; i < 2; i++) {
             try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
@@ -317,8 +323,8 @@ class ChronicleCorruptionTest {
             store.append(ChronicleTestLogs.entries(411, 420, 2));
         }
         Files.delete(directory.resolve(ChronicleSyncMarker.FILE));
-        RecordLocation tail = ChronicleTestLogs.find(directory, RecordType.ENTRY, 415);
-        RecordLocation synced = ChronicleTestLogs.find(directory, RecordType.ENTRY, 405);
+        RecordLocation tail = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 415);
+        RecordLocation synced = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 405);
         // Erase all records between the two, including the length prefixes.
         synced.write(0, new byte[(int) (tail.offset() - synced.offset())]);
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
@@ -354,7 +360,8 @@ class ChronicleCorruptionTest {
         try (ChronicleLogStore store = ChronicleTestLogs.open(forged)) {
             store.append(ChronicleTestLogs.entries(1, 1, 1));
             store.append(ChronicleTestLogs.entries(2, 2, 1));
-            offset = ChronicleTestLogs.find(forged, RecordType.ENTRY, 2).offset();
+            offset =
+                    ChronicleTestLogs.find(forged, ChronicleRecordType.ENTRY, 2).offset();
         }
         Path next = folder.resolve("next");
         try (ChronicleLogStore store = ChronicleTestLogs.open(next)) {
@@ -368,8 +375,10 @@ class ChronicleCorruptionTest {
             store.append(ChronicleTestLogs.entries(3, 3, 1));
             store.sync();
         }
-        assertEquals(offset, ChronicleTestLogs.find(next, RecordType.ENTRY, 2).offset());
-        RecordCorruption.HEADER_BIT.applyTo(ChronicleTestLogs.find(next, RecordType.ENTRY, 2));
+        assertEquals(
+                offset,
+                ChronicleTestLogs.find(next, ChronicleRecordType.ENTRY, 2).offset());
+        RecordCorruption.HEADER_BIT.applyTo(ChronicleTestLogs.find(next, ChronicleRecordType.ENTRY, 2));
         try (ChronicleLogStore store = ChronicleTestLogs.open(next)) {
             assertEquals(new LogPosition(3, 1), store.last());
             assertEquals(
@@ -384,11 +393,11 @@ class ChronicleCorruptionTest {
         byte[] header = new byte[ChronicleRecordCodec.HEADER_BYTES];
         ChronicleRecordCodec codec = new ChronicleRecordCodec(key);
         codec.encode(
-                RecordType.ENTRY,
+                ChronicleRecordType.ENTRY,
                 0,
-                QueuePosition.of(0, 3),
+                ChronicleQueuePosition.of(0, 3),
                 new LogPosition(9, 1),
-                QueuePosition.NONE,
+                ChronicleQueuePosition.NONE,
                 0,
                 header,
                 ByteSlice.of(new byte[0]));
@@ -402,9 +411,9 @@ class ChronicleCorruptionTest {
         byte[] large = new byte[ChronicleQueueWriter.MAX_PAYLOAD_BYTES + 100];
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             store.append(List.of(new LogEntry(401, 2, large)));
-            RecordLocation part = ChronicleTestLogs.find(directory, RecordType.ENTRY, 401);
-            long place =
-                    QueuePosition.of(ChronicleSegment.list(directory).get(2).number(), 2);
+            RecordLocation part = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 401);
+            long place = ChronicleQueuePosition.of(
+                    ChronicleSegment.list(directory).get(2).number(), 2);
             for (var other : List.of(new EntryPart(3, place), new EntryPart(2, place + 1))) {
                 writePart(part, other);
                 CorruptLogException reported =
@@ -422,7 +431,14 @@ class ChronicleCorruptionTest {
                 new ChronicleRecordCodec(ChronicleSegment.list(directory).get(2).key());
         LogPosition entry = new LogPosition(401, part.term());
         codec.encode(
-                RecordType.ENTRY, 1, part.place(), entry, QueuePosition.NONE, 0, header, ByteSlice.of(new byte[100]));
+                ChronicleRecordType.ENTRY,
+                1,
+                part.place(),
+                entry,
+                ChronicleQueuePosition.NONE,
+                0,
+                header,
+                ByteSlice.of(new byte[100]));
         codec.writeHeaderChecksum(header, found.offset());
         found.write(HEADER, header);
     }
@@ -432,11 +448,11 @@ class ChronicleCorruptionTest {
     @Test
     void withoutSyncMarkerTheLogIsTruncatedAfterTheLastRecordKnownToBeSynced() throws IOException {
         Files.write(directory.resolve(ChronicleSyncMarker.FILE), new byte[] {1, 2, 3});
-        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, RecordType.ENTRY, 400));
+        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 400));
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(400, store.last().index(), "the record written at close proves the sync");
         }
-        RecordCorruption.HEADER_BIT.applyTo(ChronicleTestLogs.find(directory, RecordType.SEGMENT, 400));
+        RecordCorruption.HEADER_BIT.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.SEGMENT, 400));
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(399, store.last().index());
         }
@@ -446,7 +462,7 @@ class ChronicleCorruptionTest {
     @ParameterizedTest
     @EnumSource
     void damagedFirstRecordOfASegmentLosesOnlyEntriesThatWereHitToo(RecordCorruption damage) throws IOException {
-        damage.applyTo(ChronicleTestLogs.find(directory, RecordType.SEGMENT, 200));
+        damage.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.SEGMENT, 200));
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(new LogPosition(400, 2), store.last());
             if (damage == RecordCorruption.ZERO_PAGE) {
@@ -473,9 +489,9 @@ class ChronicleCorruptionTest {
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             before = ChronicleTestLogs.read(store);
         }
-        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, RecordType.ENTRY, 50));
-        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, RecordType.ENTRY, 100));
-        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, RecordType.ENTRY, 415));
+        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 50));
+        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 100));
+        RecordCorruption.PAYLOAD_BIT.applyTo(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 415));
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(before, ChronicleTestLogs.read(store));
         }
@@ -491,7 +507,8 @@ class ChronicleCorruptionTest {
             if (left == 0) {
                 new RecordLocation(ChronicleTestLogs.segmentFiles(copy).get(i), 0).truncateHere();
             } else {
-                ChronicleTestLogs.find(copy, RecordType.ENTRY, i * 200 + left).truncateHere();
+                ChronicleTestLogs.find(copy, ChronicleRecordType.ENTRY, i * 200 + left)
+                        .truncateHere();
             }
             assertLost(copy, i * 200 + 1, i * 200 + 200, left <= 1);
         }
@@ -547,8 +564,8 @@ class ChronicleCorruptionTest {
     /** Simulates a misdirected write: an intact record ends up at the offset of another record. */
     @Test
     void intactRecordAtTheWrongOffsetCountsAsDamage() throws IOException {
-        RecordLocation one = ChronicleTestLogs.find(directory, RecordType.ENTRY, 310);
-        one.write(0, bytes(ChronicleTestLogs.find(directory, RecordType.ENTRY, 320), 60));
+        RecordLocation one = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 310);
+        one.write(0, bytes(ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 320), 60));
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertLost(store, 310, 1, one);
         }
@@ -585,7 +602,7 @@ class ChronicleCorruptionTest {
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             store.append(ChronicleTestLogs.entries(401, 500, 2));
             for (long index : new long[] {450, 300, 100}) {
-                RecordLocation record = ChronicleTestLogs.find(directory, RecordType.ENTRY, index);
+                RecordLocation record = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, index);
                 damage.applyTo(record);
                 if (damage.maxLostEntries == 0) {
                     assertEquals(500, store.read(1, entry -> true));

@@ -130,7 +130,7 @@ class ChronicleDurabilityTest {
             disk.drainOperations();
             try (ChronicleLogStore store = open(ChronicleTestLogs.LARGE_SEGMENT)) {
                 assertEquals(List.of(), disk.drainOperations(), "opening must not sync anything");
-                assertEquals(newest.number(), QueuePosition.segment(markerPosition()));
+                assertEquals(newest.number(), ChronicleQueuePosition.segment(markerPosition()));
                 change.applyTo(store);
                 assertEquals(
                         List.of(
@@ -140,7 +140,7 @@ class ChronicleDurabilityTest {
                                 "file and length",
                                 queue(newest.number() + 1)),
                         disk.drainOperations().subList(0, 5));
-                assertEquals(newest.number() + 1, QueuePosition.segment(markerPosition()));
+                assertEquals(newest.number() + 1, ChronicleQueuePosition.segment(markerPosition()));
                 store.reset(LogPosition.START);
             }
         }

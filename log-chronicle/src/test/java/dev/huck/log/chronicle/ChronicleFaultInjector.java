@@ -40,10 +40,10 @@ final class ChronicleFaultInjector implements LogStoreFaults {
     @Override
     public List<StoredRecord> records(Path directory) throws IOException {
         List<StoredRecord> records = new ArrayList<>();
-        Map<RecordType, StoredRecord> last = new EnumMap<>(RecordType.class);
+        Map<ChronicleRecordType, StoredRecord> last = new EnumMap<>(ChronicleRecordType.class);
         for (ChronicleSegment segment : ChronicleSegment.list(directory)) {
             for (StoredRecord record : records(segment)) {
-                if (last.put(RecordType.valueOf(record.kind()), record) == null) {
+                if (last.put(ChronicleRecordType.valueOf(record.kind()), record) == null) {
                     records.add(record);
                 }
             }
@@ -61,7 +61,7 @@ final class ChronicleFaultInjector implements LogStoreFaults {
         ChronicleRecordCodec codec = new ChronicleRecordCodec(segment.key());
         List<StoredRecord> records = new ArrayList<>();
         for (int at = LENGTH_PREFIX_BYTES; at + ChronicleRecordCodec.HEADER_BYTES <= bytes.length; at++) {
-            if (bytes[at + 4] == ChronicleRecordCodec.FORMAT && RecordType.of(bytes[at + 5]) != null) {
+            if (bytes[at + 4] == ChronicleRecordCodec.FORMAT && ChronicleRecordType.of(bytes[at + 5]) != null) {
                 ChronicleRecordHeader header = header(codec, bytes, at);
                 if (header != null) {
                     int length = ChronicleRecordCodec.HEADER_BYTES + header.length();

@@ -112,7 +112,8 @@ class ChronicleLogRecoveryTest {
     @Test
     void reopeningReleasesThePreallocatedSpaceOfThePreviousSegment() throws IOException {
         openAndSync();
-        long end = ChronicleTestLogs.find(directory, RecordType.ENTRY, 9).offset();
+        long end =
+                ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 9).offset();
         assertTrue(Files.size(ChronicleTestLogs.segmentFiles(directory).get(0)) < end + 200);
     }
 
@@ -127,7 +128,7 @@ class ChronicleLogRecoveryTest {
             store.truncateSuffix(5);
         }
         openAndSync();
-        ChronicleTestLogs.find(directory, RecordType.BOUNDS, 4).truncateHere();
+        ChronicleTestLogs.find(directory, ChronicleRecordType.BOUNDS, 4).truncateHere();
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(
                     ChronicleTestLogs.described(ChronicleTestLogs.entries(1, 4, 1)), ChronicleTestLogs.read(store));
@@ -141,7 +142,7 @@ class ChronicleLogRecoveryTest {
             store.append(ChronicleTestLogs.entries(1, 9, 1));
             store.reset(new LogPosition(5, 2));
         }
-        RecordLocation reset = ChronicleTestLogs.find(directory, RecordType.BOUNDS, 5);
+        RecordLocation reset = ChronicleTestLogs.find(directory, ChronicleRecordType.BOUNDS, 5);
         Path file = reset.file();
         byte[] old = Arrays.copyOf(Files.readAllBytes(file), (int) reset.offset());
         openAndSync();
@@ -172,7 +173,7 @@ class ChronicleLogRecoveryTest {
             store.append(ChronicleTestLogs.entries(5, 6, 2));
             store.sync();
         }
-        truncateAtFirstRecord(RecordType.BOUNDS);
+        truncateAtFirstRecord(ChronicleRecordType.BOUNDS);
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(new LogPosition(6, 2), store.last());
             assertEquals(6, store.read(1, entry -> true));
@@ -192,7 +193,7 @@ class ChronicleLogRecoveryTest {
             store.append(ChronicleTestLogs.entries(5, 7, 2));
         }
         openAndSync();
-        truncateAtFirstRecord(RecordType.BOUNDS);
+        truncateAtFirstRecord(ChronicleRecordType.BOUNDS);
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(new LogPosition(7, 2), store.last());
             List<LogEntry> read = new ArrayList<>();
@@ -215,7 +216,7 @@ class ChronicleLogRecoveryTest {
         directory = folder.resolve("another");
     }
 
-    private void truncateAtFirstRecord(RecordType kind) throws IOException {
+    private void truncateAtFirstRecord(ChronicleRecordType kind) throws IOException {
         for (ChronicleSegment segment : ChronicleSegment.list(directory)) {
             try (ChronicleSegmentReader reader = new ChronicleSegmentReader(segment)) {
                 for (ChronicleRecordHeader header = reader.next(); header != null; header = reader.next()) {
@@ -235,7 +236,7 @@ class ChronicleLogRecoveryTest {
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             store.append(List.of(new LogEntry(10, 1, large)));
         }
-        RecordLocation last = ChronicleTestLogs.find(directory, RecordType.ENTRY, 10);
+        RecordLocation last = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 10);
         byte[] end = Files.readAllBytes(last.file());
         last.truncateHere();
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {

@@ -18,7 +18,7 @@ class ChronicleLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected List<String> jvmOptions() {
-        return ChildJvmCommands.shippedFlags();
+        return ChildJvmCommandLines.shippedFlags();
     }
 
     @Override

@@ -31,8 +31,9 @@ class ChronicleMultiProcessTest {
         Path log = folder.resolve("log");
         try (ChronicleLogStore store = ChronicleTestLogs.open(log)) {
             assertThrows(IOException.class, () -> ChronicleTestLogs.open(log));
-            Process other =
-                    new ProcessBuilder(ChildJvmCommands.onTheModulePath(ChildJvmCommands.shippedFlags(), log)).start();
+            Process other = new ProcessBuilder(
+                            ChildJvmCommandLines.onTheModulePath(ChildJvmCommandLines.shippedFlags(), log))
+                    .start();
             try (BufferedReader out = other.inputReader()) {
                 assertEquals(log.toRealPath() + " is locked by another process", out.readLine());
             } finally {
@@ -54,9 +55,9 @@ class ChronicleMultiProcessTest {
         assumeTrue(possible, "can't make a namespace");
         for (int start = 1; start <= 3; start++) {
             List<String> command = new ArrayList<>(namespace);
-            List<String> flags = ChildJvmCommands.shippedFlags();
+            List<String> flags = ChildJvmCommandLines.shippedFlags();
             flags.add("-XX:-UsePerfData"); // The JVM's perf data file is named after the PID.
-            command.addAll(ChildJvmCommands.onTheModulePath(flags, folder.resolve("log"), "and wait"));
+            command.addAll(ChildJvmCommandLines.onTheModulePath(flags, folder.resolve("log"), "and wait"));
             Process process = new ProcessBuilder(command).start();
             try (BufferedReader out = process.inputReader()) {
                 assertEquals("opened", out.readLine());

@@ -113,7 +113,7 @@ final class ChronicleTestLogs {
     }
 
     /** Finds the newest record with the given type and log index. */
-    static RecordLocation find(Path directory, RecordType kind, long index) throws IOException {
+    static RecordLocation find(Path directory, ChronicleRecordType kind, long index) throws IOException {
         RecordLocation found = null;
         for (ChronicleSegment segment : ChronicleSegment.list(directory)) {
             try (ChronicleSegmentReader reader = new ChronicleSegmentReader(segment)) {
@@ -142,7 +142,7 @@ final class ChronicleTestLogs {
 
     /** Rewrites an entry's record with an unknown format version and a valid checksum. */
     static void writeUnknownFormat(Path directory, long index) throws IOException {
-        RecordLocation record = find(directory, RecordType.ENTRY, index);
+        RecordLocation record = find(directory, ChronicleRecordType.ENTRY, index);
         byte[] header = new byte[ChronicleRecordCodec.HEADER_BYTES];
         try (RandomAccessFile file = new RandomAccessFile(record.file().toFile(), "r")) {
             file.seek(record.offset() + Integer.BYTES);

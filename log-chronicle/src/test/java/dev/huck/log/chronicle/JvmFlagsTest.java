@@ -35,7 +35,7 @@ class JvmFlagsTest {
         List<String> flags = Files.readAllLines(Path.of("src/main/resources/META-INF/chronicle-jvm.args")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-        ProcessOutput output = run(ChildJvmCommands.onTheModulePath(List.of(), log));
+        ProcessOutput output = run(ChildJvmCommandLines.onTheModulePath(List.of(), log));
         assertEquals(
                 "the log store 'chronicle' needs JVM flags that are missing; start the JVM with: "
                         + String.join(" ", flags),
@@ -46,22 +46,22 @@ class JvmFlagsTest {
 
     @Test
     void errorOnTheClassPathListsFlagsThatAreSufficient() throws Exception {
-        ProcessOutput output = run(ChildJvmCommands.onTheClassPath(List.of(), log));
+        ProcessOutput output = run(ChildJvmCommandLines.onTheClassPath(List.of(), log));
         assertTrue(output.out.contains("java.base/java.lang.reflect=ALL-UNNAMED"), output.out);
-        List<String> flags = new ArrayList<>(ChildJvmCommands.flagsOfNewerJvms());
+        List<String> flags = new ArrayList<>(ChildJvmCommandLines.flagsOfNewerJvms());
         flags.addAll(List.of(output.out.substring(output.out.indexOf("--")).split(" ")));
-        assertEquals(OPENED, run(ChildJvmCommands.onTheClassPath(flags, log)));
+        assertEquals(OPENED, run(ChildJvmCommandLines.onTheClassPath(flags, log)));
     }
 
     @Test
     void shippedFlagsLeaveStandardErrorEmpty() throws Exception {
-        assertEquals(OPENED, run(ChildJvmCommands.onTheModulePath(ChildJvmCommands.shippedFlags(), log)));
+        assertEquals(OPENED, run(ChildJvmCommandLines.onTheModulePath(ChildJvmCommandLines.shippedFlags(), log)));
     }
 
     @Test
     void errorListsTheRemainingFlagsIfOnlyOneIsGiven() throws Exception {
         List<String> flags = List.of("--add-opens", "java.base/java.lang.reflect=chronicle.core");
-        ProcessOutput output = run(ChildJvmCommands.onTheModulePath(flags, log));
+        ProcessOutput output = run(ChildJvmCommandLines.onTheModulePath(flags, log));
         assertTrue(output.out.contains(": --add-exports java.base/sun.nio.ch=chronicle.core"), output.out);
     }
 

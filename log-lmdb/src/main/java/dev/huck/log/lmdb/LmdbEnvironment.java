@@ -42,7 +42,7 @@ final class LmdbEnvironment implements Closeable {
     private final Path directory;
     private final Path file;
     private final LmdbDiskOperations disk;
-    private final LastCommitFile lastCommit;
+    private final LmdbLastTransactionFile lastCommit;
     private final Durability durability;
 
     // Each open transaction holds the read lock. Resizing or closing the memory map takes the write lock, because LMDB
@@ -81,7 +81,7 @@ final class LmdbEnvironment implements Closeable {
             OpenDatabases databases,
             Path directory,
             LmdbDiskOperations disk,
-            LastCommitFile lastCommit,
+            LmdbLastTransactionFile lastCommit,
             Durability durability,
             long mapSize) {
         this.databases = databases;
@@ -97,7 +97,7 @@ final class LmdbEnvironment implements Closeable {
     /**
      * Opens or creates the environment.
      *
-     * @param directory an existing directory that the caller has locked and {@linkplain DataFileRepair checked for damage}
+     * @param directory an existing directory that the caller has locked and {@linkplain LmdbDataFileRepair checked for damage}
      * @param durability at {@code HIGH} each commit is fully synced. At lower levels LMDB omits the second of a
      *     commit's two syncs: a power failure may then undo the last commit, but never damages existing data
      * @param mapSize the initial size of the memory map in bytes
@@ -105,7 +105,7 @@ final class LmdbEnvironment implements Closeable {
     static LmdbEnvironment open(Path directory, LmdbDiskOperations disk, Durability durability, long mapSize)
             throws IOException {
         Path file = directory.resolve(DATA_FILE);
-        LastCommitFile lastCommit = LastCommitFile.open(directory, disk);
+        LmdbLastTransactionFile lastCommit = LmdbLastTransactionFile.open(directory, disk);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
                 createDataFile(directory, disk, file, mapSize);
@@ -140,7 +140,7 @@ final class LmdbEnvironment implements Closeable {
         thread.setContextClassLoader(LmdbEnvironment.class.getClassLoader());
         try {
             fillLockFile(directory);
-            Env<ByteBuffer> env = Env.create(DirectBufferProxy.INSTANCE)
+            Env<ByteBuffer> env = Env.create(LmdbDirectBufferProxy.INSTANCE)
                     .setMapSize(mapSize)
                     .setMaxDbs(2)
                     .setMaxReaders(MAX_READERS)
@@ -197,7 +197,7 @@ final class LmdbEnvironment implements Closeable {
         return databases.entries;
     }
 
-    /** Returns the database with the log's bounds, see {@link LogBoundsCodec}. */
+    /** Returns the database with the log's bounds, see {@link LmdbLogBoundsCodec}. */
     Dbi<ByteBuffer> meta() {
         return databases.meta;
     }
@@ -275,7 +275,7 @@ final class LmdbEnvironment implements Closeable {
 
     /**
      * Returns the id of the last committed transaction. Each transaction also stores its id in the bounds record, see
-     * {@link LogBoundsCodec}.
+     * {@link LmdbLogBoundsCodec}.
      */
     long lastTransaction() {
         return databases.env.info().lastTransactionId;

@@ -21,16 +21,16 @@ final class LmdbLogReader {
     private static final int BATCH_GROWTH_FACTOR = 16;
 
     private final LmdbEnvironment environment;
-    private final TruncationTracker.TruncationNode truncationAtStart;
+    private final ConcurrentLogTruncationTracker.TruncationNode truncationAtStart;
     private final LmdbEntryCodec entryCodec;
-    private final LogBoundsCodec boundsCodec;
+    private final LmdbLogBoundsCodec boundsCodec;
     private final List<LogEntry> batch = new ArrayList<>();
 
-    LmdbLogReader(LmdbEnvironment environment, TruncationTracker truncations) {
+    LmdbLogReader(LmdbEnvironment environment, ConcurrentLogTruncationTracker truncations) {
         this.environment = environment;
         this.truncationAtStart = truncations.latest();
         this.entryCodec = new LmdbEntryCodec(environment.file());
-        this.boundsCodec = new LogBoundsCodec(environment.file());
+        this.boundsCodec = new LmdbLogBoundsCodec(environment.file());
     }
 
     /**
@@ -79,7 +79,7 @@ final class LmdbLogReader {
         long wanted = first;
         long bytes = 0;
         CorruptLogException damage = entryCodec.damaged(first, "the record is missing");
-        try (EntryCursor records = new EntryCursor(environment, entryCodec, log.terms(), transaction)) {
+        try (LmdbEntryCursor records = new LmdbEntryCursor(environment, entryCodec, log.terms(), transaction)) {
             for (boolean more = records.seek(first); more && wanted <= last; more = records.next()) {
                 if (batch.size() == maxEntries || bytes >= MAX_BATCH_BYTES) {
                     return true;

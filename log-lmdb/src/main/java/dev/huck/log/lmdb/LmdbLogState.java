@@ -31,7 +31,7 @@ record LmdbLogState(LogPosition base, LogPosition last, TermHistory terms, boole
      * empty log. Missing entries are detected only when they are read.
      */
     static LmdbLogState loadOrCreate(LmdbEnvironment environment) throws IOException {
-        LogBoundsCodec codec = new LogBoundsCodec(environment.file());
+        LmdbLogBoundsCodec codec = new LmdbLogBoundsCodec(environment.file());
         Optional<LmdbLogState> stored = environment.read(transaction -> {
             boolean empty = environment.entries().stat(transaction).entries == 0;
             if (empty && codec.isNew(environment.meta(), transaction)) {

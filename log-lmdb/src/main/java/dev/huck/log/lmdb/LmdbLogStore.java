@@ -39,11 +39,11 @@ final class LmdbLogStore extends AbstractLogStore {
     private final LmdbEnvironment environment;
     private final Durability durability;
     private final LmdbEntryCodec entryCodec;
-    private final LogBoundsCodec boundsCodec;
-    private final TruncationTracker truncations = new TruncationTracker();
+    private final LmdbLogBoundsCodec boundsCodec;
+    private final ConcurrentLogTruncationTracker truncations = new ConcurrentLogTruncationTracker();
 
     private boolean recoveredDataSynced;
-    private @Nullable DataFileShrinker shrinker;
+    private @Nullable LmdbDataFileShrinker shrinker;
     private boolean endChecked;
 
     // Both bounds are in one object, so that a reader never sees an old base together with a new last entry.
@@ -55,7 +55,7 @@ final class LmdbLogStore extends AbstractLogStore {
         this.environment = environment;
         this.durability = durability;
         this.entryCodec = new LmdbEntryCodec(environment.file());
-        this.boundsCodec = new LogBoundsCodec(environment.file());
+        this.boundsCodec = new LmdbLogBoundsCodec(environment.file());
         this.stored = stored;
     }
 
@@ -68,12 +68,16 @@ final class LmdbLogStore extends AbstractLogStore {
             throws IOException {
         Path real = LogDirectory.make(directory);
         LogDirectory.checkUsable(
-                real, LogDirectory.LOCK, LmdbEnvironment.DATA_FILE, LmdbEnvironment.LOCK_FILE, LastCommitFile.FILE);
-        LastCommitFile.create(real);
+                real,
+                LogDirectory.LOCK,
+                LmdbEnvironment.DATA_FILE,
+                LmdbEnvironment.LOCK_FILE,
+                LmdbLastTransactionFile.FILE);
+        LmdbLastTransactionFile.create(real);
         return lockAndOpen(real, lock -> {
             LmdbLibraryLoader.prepare(real);
-            DataFileShrinker.deleteLeftovers(real);
-            DataFileRepair.repairIfDamaged(real, disk, mapSize);
+            LmdbDataFileShrinker.deleteLeftovers(real);
+            LmdbDataFileRepair.repairIfDamaged(real, disk, mapSize);
             return open(lock, LmdbEnvironment.open(real, disk, durability, mapSize), durability);
         });
     }
@@ -133,7 +137,7 @@ final class LmdbLogStore extends AbstractLogStore {
      */
     private void deleteRecordsBeyondEnd(Txn<ByteBuffer> transaction) {
         if (!endChecked) {
-            try (EntryCursor records = records(transaction)) {
+            try (LmdbEntryCursor records = records(transaction)) {
                 records.deleteFrom(last().index() + 1);
             }
         }
@@ -153,7 +157,7 @@ final class LmdbLogStore extends AbstractLogStore {
     protected void doTruncateSuffix(long from) throws IOException {
         LogPosition newLast = position(from - 1);
         truncate(from, transaction -> {
-            try (EntryCursor records = records(transaction)) {
+            try (LmdbEntryCursor records = records(transaction)) {
                 records.deleteFrom(from);
             }
             TermHistory terms = stored.terms().truncatedFrom(from);
@@ -236,13 +240,13 @@ final class LmdbLogStore extends AbstractLogStore {
     }
 
     private boolean copyNextChunk() throws IOException {
-        DataFileShrinker copy = shrinker;
+        LmdbDataFileShrinker copy = shrinker;
         try {
             if (copy == null) {
-                if (!DataFileShrinker.isWorthwhile(environment)) {
+                if (!LmdbDataFileShrinker.isWorthwhile(environment)) {
                     return false;
                 }
-                copy = new DataFileShrinker(environment);
+                copy = new LmdbDataFileShrinker(environment);
                 shrinker = copy;
             }
             if (copy.copyChunk(stored)) {
@@ -264,7 +268,7 @@ final class LmdbLogStore extends AbstractLogStore {
     }
 
     private void abortShrinking() {
-        DataFileShrinker dropped = shrinker;
+        LmdbDataFileShrinker dropped = shrinker;
         shrinker = null;
         if (dropped != null) {
             try {
@@ -290,14 +294,14 @@ final class LmdbLogStore extends AbstractLogStore {
             return base();
         }
         return environment.read(transaction -> {
-            try (EntryCursor records = records(transaction)) {
+            try (LmdbEntryCursor records = records(transaction)) {
                 return records.position(stored, index);
             }
         });
     }
 
-    private EntryCursor records(Txn<ByteBuffer> transaction) {
-        return new EntryCursor(environment, entryCodec, stored.terms(), transaction);
+    private LmdbEntryCursor records(Txn<ByteBuffer> transaction) {
+        return new LmdbEntryCursor(environment, entryCodec, stored.terms(), transaction);
     }
 
     private LmdbLogState put(Txn<ByteBuffer> transaction, LmdbLogState log) {
@@ -310,7 +314,7 @@ final class LmdbLogStore extends AbstractLogStore {
         if (!stored.hasCompactedRecords()) {
             return false;
         }
-        try (EntryCursor records = records(transaction)) {
+        try (LmdbEntryCursor records = records(transaction)) {
             return records.deleteThrough(
                     base().index(), Math.min(maxCount, MAX_DELETIONS_PER_TRANSACTION), last().index());
         }
@@ -321,7 +325,7 @@ final class LmdbLogStore extends AbstractLogStore {
      * entries.
      */
     private void truncate(long from, LmdbEnvironment.TransactionBody<LmdbLogState> work) throws IOException {
-        TruncationTracker.TruncationNode mark = truncations.begin(from);
+        ConcurrentLogTruncationTracker.TruncationNode mark = truncations.begin(from);
         try {
             change(work);
         } finally {

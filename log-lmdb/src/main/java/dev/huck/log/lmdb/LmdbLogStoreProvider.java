@@ -27,7 +27,7 @@ public final class LmdbLogStoreProvider implements LogStoreProvider {
     public boolean existsIn(Path directory) {
         // Either file counts as a log: a missing data file must be reported as damage, not replaced by an empty log.
         return Files.exists(directory.resolve(LmdbEnvironment.DATA_FILE))
-                || Files.exists(directory.resolve(LastCommitFile.FILE));
+                || Files.exists(directory.resolve(LmdbLastTransactionFile.FILE));
     }
 
     @Override
@@ -37,6 +37,6 @@ public final class LmdbLogStoreProvider implements LogStoreProvider {
 
     @Override
     public Optional<String> findDamage(Path directory) throws IOException {
-        return DataFileRepair.findDamage(directory);
+        return LmdbDataFileRepair.findDamage(directory);
     }
 }

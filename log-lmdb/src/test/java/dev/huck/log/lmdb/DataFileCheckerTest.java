@@ -2,7 +2,7 @@ package dev.huck.log.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.huck.log.lmdb.page.DataFileChecker;
+import dev.huck.log.lmdb.page.LmdbDataFileChecker;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -32,7 +32,7 @@ class DataFileCheckerTest {
                         change(store, random, maxPayloadBytes);
                         String where = "seed " + seed + ", opened " + opened + ", step " + step;
                         assertDoesNotThrow(
-                                () -> DataFileChecker.check(log.resolve(LmdbEnvironment.DATA_FILE), 0), where);
+                                () -> LmdbDataFileChecker.check(log.resolve(LmdbEnvironment.DATA_FILE), 0), where);
                     }
                 }
             }

@@ -66,7 +66,8 @@ class LmdbCorruptionTest {
             truncateDataFile(length);
             assertReported("goes beyond the end of the file");
         }
-        assertFalse(Files.exists(directory.resolve(DataFileRepair.DAMAGED_FILE_NAME)), "no repair may be attempted");
+        assertFalse(
+                Files.exists(directory.resolve(LmdbDataFileRepair.DAMAGED_FILE_NAME)), "no repair may be attempted");
     }
 
     @Test
@@ -84,8 +85,8 @@ class LmdbCorruptionTest {
             }
             assertTrue(left > 1800 && left < 1990, left + " are left");
         }
-        assertArrayEquals(damaged, Files.readAllBytes(directory.resolve(DataFileRepair.DAMAGED_FILE_NAME)));
-        assertFalse(Files.exists(directory.resolve(DataFileRepair.FOLDER)));
+        assertArrayEquals(damaged, Files.readAllBytes(directory.resolve(LmdbDataFileRepair.DAMAGED_FILE_NAME)));
+        assertFalse(Files.exists(directory.resolve(LmdbDataFileRepair.FOLDER)));
     }
 
     private static boolean isReadable(LogStore store, long index) throws IOException {
@@ -113,14 +114,14 @@ class LmdbCorruptionTest {
             }
         }
         byte[] whole = earlier.remove(earlier.size() - 1);
-        byte[] number = Files.readAllBytes(directory.resolve(LastCommitFile.FILE));
+        byte[] number = Files.readAllBytes(directory.resolve(LmdbLastTransactionFile.FILE));
         for (byte[] before : earlier) {
             for (int page = 2 * 4096; page < before.length; page += 4096) {
                 if (!Arrays.equals(before, page, page + 4096, whole, page, page + 4096)) {
                     byte[] damaged = whole.clone();
                     System.arraycopy(before, page, damaged, page, 4096);
                     Files.write(data, damaged);
-                    Files.write(directory.resolve(LastCommitFile.FILE), number);
+                    Files.write(directory.resolve(LmdbLastTransactionFile.FILE), number);
                     assertNoStaleEntries(new LogPosition(2007, 2));
                 }
             }
@@ -409,7 +410,7 @@ class LmdbCorruptionTest {
 
     @Test
     void damagedLastCommitFileLosesNoEntry() throws IOException {
-        Files.write(directory.resolve(LastCommitFile.FILE), new byte[] {1, 2, 3});
+        Files.write(directory.resolve(LmdbLastTransactionFile.FILE), new byte[] {1, 2, 3});
         try (LogStore store = open()) {
             assertEquals(2000, store.last().index());
         }
@@ -489,7 +490,7 @@ class LmdbCorruptionTest {
     private void editEnvironment(RawEdit damage) throws IOException {
         try (LmdbEnvironment environment =
                 LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE)) {
-            LogBoundsCodec codec = new LogBoundsCodec(data);
+            LmdbLogBoundsCodec codec = new LmdbLogBoundsCodec(data);
             LmdbLogState log = environment.read(transaction -> codec.get(environment.meta(), transaction));
             environment.write(transaction -> {
                 codec.put(environment.meta(), transaction, log); // Every transaction must write the bounds.

@@ -49,7 +49,7 @@ final class LmdbFaultInjector implements LogStoreFaults {
         }
         List<StoredRecord> records = new ArrayList<>();
         pages.values().forEach(records::addAll);
-        Path commit = directory.resolve(LastCommitFile.FILE);
+        Path commit = directory.resolve(LmdbLastTransactionFile.FILE);
         records.add(new StoredRecord("last commit", commit, 0, (int) Files.size(commit)));
         return records;
     }

@@ -442,7 +442,7 @@ class LmdbLogStoreTest {
     void partiallyCreatedDataFileIsDiscarded() throws IOException {
         Path half = Files.createDirectory(directory.resolve("new"));
         Files.write(half.resolve(LmdbEnvironment.DATA_FILE), new byte[8192]);
-        Files.write(half.resolve(LastCommitFile.FILE), new byte[0]);
+        Files.write(half.resolve(LmdbLastTransactionFile.FILE), new byte[0]);
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             assertEquals(LogPosition.START, store.last());
         }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class LmdbRandomCorruptionTest {
-    private static final List<DataFileCorruption> KINDS = List.of(DataFileCorruption.values());
+    private static final List<LmdbDataFileCorruption> KINDS = List.of(LmdbDataFileCorruption.values());
     private static final int ITERATIONS = Integer.getInteger("huck.lmdb.damages", 200);
     private static final int FIRST_SEED = Integer.getInteger("huck.lmdb.seed", 1);
 
@@ -67,20 +67,20 @@ class LmdbRandomCorruptionTest {
             store.read(base.index() + 1, entries::add);
         }
         intactFile = Files.readAllBytes(data);
-        lastCommit = Files.readAllBytes(directory.resolve(LastCommitFile.FILE));
+        lastCommit = Files.readAllBytes(directory.resolve(LmdbLastTransactionFile.FILE));
     }
 
     @Test
     void randomDamageNeitherCrashesTheProcessNorYieldsWrongEntries() throws IOException {
         Map<String, Integer> outcomes = new TreeMap<>();
-        Path replaced = directory.resolve(DataFileRepair.DAMAGED_FILE_NAME);
+        Path replaced = directory.resolve(LmdbDataFileRepair.DAMAGED_FILE_NAME);
         for (int seed = FIRST_SEED; seed < FIRST_SEED + ITERATIONS; seed++) {
             Random random = new Random(seed);
-            DataFileCorruption damage = KINDS.get(random.nextInt(KINDS.size()));
+            LmdbDataFileCorruption damage = KINDS.get(random.nextInt(KINDS.size()));
             byte[] bytes = intactFile.clone();
             damage.applyTo(bytes, earlier.get(random.nextInt(earlier.size())), random);
             Files.write(data, bytes);
-            Files.write(directory.resolve(LastCommitFile.FILE), lastCommit);
+            Files.write(directory.resolve(LmdbLastTransactionFile.FILE), lastCommit);
             String what = damage + ", seed " + seed;
             System.out.println(what);
             Files.deleteIfExists(replaced);

@@ -60,7 +60,7 @@ public final class HuckClient implements Client {
     private final RedisClient lettuce;
     private final LeaderConnector nodes;
     private final EventExecutor loop;
-    private final CommandQueue queue;
+    private final HuckClientCommandQueue queue;
     private final Duration timeout;
     /**
      * The number of the connection whose {@code RAFT INDEX} is known to cover the commands of earlier connections too.
@@ -86,7 +86,7 @@ public final class HuckClient implements Client {
         ClientResources resources = lettuce.getResources();
         loop = resources.eventExecutorGroup().next();
         nodes = new LeaderConnector(lettuce, builder.seeds);
-        queue = new CommandQueue(loop, nodes);
+        queue = new HuckClientCommandQueue(loop, nodes);
     }
 
     /**

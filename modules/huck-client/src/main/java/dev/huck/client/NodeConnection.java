@@ -114,7 +114,7 @@ final class NodeConnection implements Client {
             words.add(command.bytes(i));
         }
         CommandKeyword name = new CommandKeyword(command.typedName().getBytes(StandardCharsets.UTF_8));
-        return wire.async().dispatch(name, new ResultOutput(), words).handle((result, problem) -> {
+        return wire.async().dispatch(name, new LettuceResultOutput(), words).handle((result, problem) -> {
             if (problem == null) {
                 return ReplyClassifier.answer(result);
             }

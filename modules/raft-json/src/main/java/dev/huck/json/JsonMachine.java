@@ -63,7 +63,7 @@ final class JsonMachine implements Machine {
                     null);
         }
         try {
-            RoundTripCheck.checkTypes(JSON, state);
+            JsonRoundTripCheck.checkTypes(JSON, state);
             restore(write());
         } catch (IOException e) {
             throw new HuckException.StartFailed(
@@ -83,7 +83,7 @@ final class JsonMachine implements Machine {
     }
 
     private void restore(byte[] json) throws IOException {
-        OriginalCollections containers = OriginalCollections.capture(JSON, state);
+        JsonRestoreCollectionPreserver containers = JsonRestoreCollectionPreserver.capture(JSON, state);
         JSON.readerForUpdating(state).readValue(json);
         containers.reinstate();
     }
@@ -106,7 +106,7 @@ final class JsonMachine implements Machine {
     @Override
     public Snapshot snapshot() {
         return Snapshot.blocking(out -> {
-            RoundTripCheck.checkContent(JSON, state);
+            JsonRoundTripCheck.checkContent(JSON, state);
             byte[] json = write();
             out.writeInt(json.length);
             out.write(json);

@@ -58,12 +58,12 @@ public interface Node extends AutoCloseable {
      * Waits until this node knows the leader, which may be itself. From then on commands are accepted. Calling this
      * method is optional: the commands of a {@link #client} wait long enough for a normal election.
      *
-     * @param patience the maximum time to wait
+     * @param timeout the maximum time to wait
      * @return the leader's host:port; empty if none is known in time
      * @throws InterruptedException when interrupted
      * @throws HuckException.Stopped if the node has stopped; {@link #awaitClose} throws the reason
      */
-    default Optional<String> awaitLeader(Duration patience) throws InterruptedException {
+    default Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
         while (true) {
             NodeStatus status = status();
@@ -73,7 +73,7 @@ public interface Node extends AutoCloseable {
             if (status.leader().isPresent()) {
                 return status.leader();
             }
-            if (patience.minusNanos(System.nanoTime() - began).compareTo(Duration.ZERO) <= 0) {
+            if (timeout.minusNanos(System.nanoTime() - began).compareTo(Duration.ZERO) <= 0) {
                 return Optional.empty();
             }
             Thread.sleep(10);

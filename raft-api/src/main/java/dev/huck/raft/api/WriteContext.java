@@ -63,14 +63,14 @@ public interface WriteContext extends ReadContext {
      * client disconnects. After a leader change, a blocked command has had no effect and starts over under the new
      * leader.
      *
-     * @param patience the timeout, in replicated time; {@link Duration#ZERO} waits forever
+     * @param timeout the timeout, in replicated time; {@link Duration#ZERO} waits forever
      * @param topics the topics to wait for, such as the names of the keys that the command needs
      * @return true if the command is blocked: do not reply. False if the command may not block, or its timeout has
      *     expired: reply now. A command may not block if it was not declared as
      *     {@linkplain Applier#writeOrWait a blocking command}, in a client session, or while a member of the cluster
      *     runs the first release of Huck
      */
-    default boolean await(Duration patience, byte[]... topics) {
+    default boolean await(Duration timeout, byte[]... topics) {
         return false;
     }
 

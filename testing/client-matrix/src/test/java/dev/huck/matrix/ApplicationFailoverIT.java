@@ -28,7 +28,7 @@ class ApplicationFailoverIT {
     @TempDir
     Path folder;
 
-    private final Map<String, RedisApplication> running = new LinkedHashMap<>();
+    private final Map<String, RedisBackedApplication> running = new LinkedHashMap<>();
 
     @Test
     @Timeout(240)
@@ -55,7 +55,7 @@ class ApplicationFailoverIT {
             } catch (AssertionError e) {
                 throw new AssertionError(e.getMessage() + " " + running, e);
             } finally {
-                running.values().forEach(RedisApplication::close);
+                running.values().forEach(RedisBackedApplication::close);
             }
         }
     }
@@ -102,7 +102,7 @@ class ApplicationFailoverIT {
     private void awaitProgress() throws Exception {
         Map<String, Long> before = new HashMap<>();
         running.forEach((name, application) -> before.put(name, application.progress()));
-        for (Map.Entry<String, RedisApplication> each : running.entrySet()) {
+        for (Map.Entry<String, RedisBackedApplication> each : running.entrySet()) {
             long goal = Math.min(before.get(each.getKey()) + STEPS, RepeatingTask.ENDED);
             ClusterProcesses.await(each.getKey(), () -> each.getValue().progress() >= goal ? true : null);
         }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The maximum errors and duplicate writes that a client's callers may see; tighten a limit when a client does better.
- * Durations have no limit because they depend on the host; the results table compares them with {@link FailoverGoals}.
+ * Durations have no limit because they depend on the host; the results table compares them with {@link ClientFailoverGoals}.
  */
 record ClientErrorLimits(int transferErrors, int killErrors, boolean forbidsDuplicates) {
     /**
@@ -20,7 +20,7 @@ record ClientErrorLimits(int transferErrors, int killErrors, boolean forbidsDupl
      * @param isLongOutage whether writes were unavailable for so long, as after a split vote, that clients may have
      *     timed out
      */
-    static ClientErrorLimits of(ClientTestCase row, ClusterVariant variant, boolean isLongOutage) {
+    static ClientErrorLimits of(RedisClientMatrixRow row, ClientMatrixClusterVariant variant, boolean isLongOutage) {
         boolean isHuckClient = row.client().startsWith("huck-client");
         // The node that the client is connected to stays alive and answers in time.
         boolean keepsConnection = !isHuckClient
@@ -31,11 +31,11 @@ record ClientErrorLimits(int transferErrors, int killErrors, boolean forbidsDupl
         boolean failsFast =
                 switch (row.client()) {
                     case "Jedis", "redis-py" -> row.mode() == ClientConnectionMode.SENTINEL;
-                    case "redis-cli -c" -> variant == ClusterVariant.MOVED;
+                    case "redis-cli -c" -> variant == ClientMatrixClusterVariant.MOVED;
                     default -> false;
                 };
         // A write that is pending during the leadership transfer is answered with READONLY, as after Redis's FAILOVER.
-        boolean isRefused = variant == ClusterVariant.SENTINEL
+        boolean isRefused = variant == ClientMatrixClusterVariant.SENTINEL
                 && List.of("Jedis", "Lettuce", "ioredis", "redis-py").contains(row.client());
         // When Redisson learns of a new leader, it closes its connections to the old leader, even a connection with a
         // pending reply.

@@ -37,7 +37,7 @@ final class ClientWorkload implements AutoCloseable {
         }
     }
 
-    final ClientTestCase row;
+    final RedisClientMatrixRow row;
     final String key;
     private final Map<FailoverPhase, PhaseStats> stats = new EnumMap<>(FailoverPhase.class);
     private final List<Long> acknowledged = new ArrayList<>();
@@ -48,7 +48,7 @@ final class ClientWorkload implements AutoCloseable {
     private volatile boolean isStopped;
     private volatile @Nullable ListPushClient pusher;
 
-    ClientWorkload(ClientTestCase row, List<String> nodes) {
+    ClientWorkload(RedisClientMatrixRow row, List<String> nodes) {
         this.row = row;
         this.key = "shop:" + row.client().replaceAll("[^a-zA-Z0-9-]+", "-") + ":" + row.mode();
         thread = new Thread(() -> pushLoop(nodes), key);

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * prints {@code stopped}. It prints {@code added N} when a job is acknowledged, {@code done N} when the job's result
  * has arrived, and {@code error REASON} on an error.
  */
-final class JobQueueApplication implements RedisApplication {
+final class JobQueueApplication implements RedisBackedApplication {
     private final Process process;
     private final Set<String> added = new HashSet<>();
     private final List<String> done = new ArrayList<>();

@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
  * @param settings the client's settings, as in docs/redis/clients.md
  * @param repeats whether the client retries the write automatically, so that the write is executed twice
  */
-record LostReplyCase(ClientTestCase row, String settings, boolean repeats) {
+record LostReplyCase(RedisClientMatrixRow row, String settings, boolean repeats) {
     private static final String DEFAULTS = "defaults";
     private static final int TIMEOUT_SECONDS = 20;
-    private static final JavaClientFactory JAVA = new JavaClientFactory(null);
+    private static final JavaRedisClientFactory JAVA = new JavaRedisClientFactory(null);
     private static final RedisCliClientFactory CLI = new RedisCliClientFactory(null);
 
     static List<LostReplyCase> all() {
@@ -33,7 +33,8 @@ record LostReplyCase(ClientTestCase row, String settings, boolean repeats) {
         ClientOptions rejecting = ClientOptions.builder()
                 .disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
                 .build();
-        ClientTestCase.ClientConnector lettuceOnce = (mode, key, nodes) -> JAVA.lettuce(rejecting, mode, key, nodes);
+        RedisClientMatrixRow.ClientConnector lettuceOnce =
+                (mode, key, nodes) -> JAVA.lettuce(rejecting, mode, key, nodes);
         for (ClientConnectionMode mode :
                 List.of(ClientConnectionMode.PLAIN, ClientConnectionMode.CLUSTER, ClientConnectionMode.SENTINEL)) {
             all.add(java("Lettuce", mode, DEFAULTS, true, JAVA::lettuce));
@@ -45,7 +46,7 @@ record LostReplyCase(ClientTestCase row, String settings, boolean repeats) {
                 "Redisson", ClientConnectionMode.CLUSTER, "setRetryAttempts(15)", false, JAVA::redissonFastFailover));
         all.add(node("node-redis", ClientConnectionMode.PLAIN, "{}", false));
         all.add(node("node-redis", ClientConnectionMode.CLUSTER, "{}", false));
-        all.add(node("node-redis", ClientConnectionMode.CLUSTER, ClientTestCase.FAST_TOPOLOGY_REFRESH, false));
+        all.add(node("node-redis", ClientConnectionMode.CLUSTER, RedisClientMatrixRow.FAST_TOPOLOGY_REFRESH, false));
         all.add(node("node-redis", ClientConnectionMode.SENTINEL, "{}", true));
         all.add(node("node-redis", ClientConnectionMode.SENTINEL, "{\"maxCommandRediscovers\":0}", false));
         all.add(node("ioredis", ClientConnectionMode.PLAIN, "{}", true));
@@ -60,9 +61,9 @@ record LostReplyCase(ClientTestCase row, String settings, boolean repeats) {
         return all;
     }
 
-    private static LostReplyCase cli(String use, ClientTestCase.ClientConnector opener) {
+    private static LostReplyCase cli(String use, RedisClientMatrixRow.ClientConnector opener) {
         return new LostReplyCase(
-                new ClientTestCase("redis-cli", ClientConnectionMode.PLAIN, "redis-cli", opener), use, false);
+                new RedisClientMatrixRow("redis-cli", ClientConnectionMode.PLAIN, "redis-cli", opener), use, false);
     }
 
     private static LostReplyCase java(
@@ -70,20 +71,21 @@ record LostReplyCase(ClientTestCase row, String settings, boolean repeats) {
             ClientConnectionMode mode,
             String settings,
             boolean repeats,
-            ClientTestCase.ClientConnector opener) {
-        return new LostReplyCase(new ClientTestCase(client, mode, "", opener), settings, repeats);
+            RedisClientMatrixRow.ClientConnector opener) {
+        return new LostReplyCase(new RedisClientMatrixRow(client, mode, "", opener), settings, repeats);
     }
 
     private static LostReplyCase node(String library, ClientConnectionMode mode, String settings, boolean repeats) {
-        ClientTestCase.ClientConnector opener =
-                (same, key, nodes) -> ClientTestCase.node(null, library, settings, same, key, nodes);
-        return new LostReplyCase(new ClientTestCase(library, mode, "node", opener), settings, repeats);
+        RedisClientMatrixRow.ClientConnector opener =
+                (same, key, nodes) -> RedisClientMatrixRow.node(null, library, settings, same, key, nodes);
+        return new LostReplyCase(new RedisClientMatrixRow(library, mode, "node", opener), settings, repeats);
     }
 
     private static LostReplyCase python(ClientConnectionMode mode, String settings, boolean repeats) {
-        ClientTestCase.ClientConnector opener =
-                (same, key, nodes) -> ClientTestCase.python(null, settings, same, key, nodes);
-        return new LostReplyCase(new ClientTestCase("redis-py", mode, "/usr/bin/python3", opener), settings, repeats);
+        RedisClientMatrixRow.ClientConnector opener =
+                (same, key, nodes) -> RedisClientMatrixRow.python(null, settings, same, key, nodes);
+        return new LostReplyCase(
+                new RedisClientMatrixRow("redis-py", mode, "/usr/bin/python3", opener), settings, repeats);
     }
 
     /**

@@ -45,7 +45,7 @@ class PrometheusIT {
 
     @Test
     void everyPanelOfTheDashboardHasDataAndAlertsFireWhenNodesDie() throws Exception {
-        Assumptions.assumeTrue(ClientTestCase.isOnPath("prometheus"), "prometheus is not on the path");
+        Assumptions.assumeTrue(RedisClientMatrixRow.isOnPath("prometheus"), "prometheus is not on the path");
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             Process prometheus = start(cluster.grow(3).nodes());
             try {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Repeatedly runs {@code redis-benchmark} with all its default tests. The program exits at its first error reply. */
-final class RedisBenchmarkApplication implements RedisApplication {
+final class RedisBenchmarkApplication implements RedisBackedApplication {
     private static final int REQUESTS = 40;
     private static final int TESTS = 20;
 

@@ -17,7 +17,7 @@ import org.redisson.config.Config;
  * Runs one Redisson client per node, each incrementing a counter by a read and a write under a distributed lock. The
  * final count is too low if two clients ever held the lock at once.
  */
-final class RedissonLockApplication implements RedisApplication {
+final class RedissonLockApplication implements RedisBackedApplication {
     private final List<RedissonClient> clients = new ArrayList<>();
     private final List<RepeatingTask> threads = new ArrayList<>();
 

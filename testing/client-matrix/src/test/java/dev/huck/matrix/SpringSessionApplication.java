@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Sends the commands of Spring Session's indexed repository through Lettuce: a hash per session, a key whose expiry
  * announces the session's end, an index by user, and a new session id at login. Every second session expires quickly.
  */
-final class SpringSessionApplication implements RedisApplication {
+final class SpringSessionApplication implements RedisBackedApplication {
     private static final String SESSION = "spring:session:sessions:";
     private static final String EXPIRES = SESSION + "expires:";
     private static final String INDEX = "spring:session:index:user";

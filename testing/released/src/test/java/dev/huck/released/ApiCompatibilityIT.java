@@ -36,9 +36,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that programs written against a released API still compile, and still run without recompilation. */
 class ApiCompatibilityIT {
     /** A released module that exports packages. */
-    record ReleasedModule(ReleaseFolder release, Path jar, String module, Set<String> packages) {
+    record ReleasedModule(RecordedReleaseFiles release, Path jar, String module, Set<String> packages) {
         Path currentJar() {
-            return ReleaseFolder.currentJar(ReleaseFolder.baseName(jar));
+            return RecordedReleaseFiles.currentJar(RecordedReleaseFiles.baseName(jar));
         }
 
         /**
@@ -46,7 +46,7 @@ class ApiCompatibilityIT {
          * signatures mention.
          */
         List<Path> classPath() {
-            return Stream.concat(release.files("jars").stream(), ReleaseFolder.currentClassPath().stream())
+            return Stream.concat(release.files("jars").stream(), RecordedReleaseFiles.currentClassPath().stream())
                     .toList();
         }
 
@@ -58,7 +58,7 @@ class ApiCompatibilityIT {
 
     static List<ReleasedModule> apis() throws IOException {
         List<ReleasedModule> apis = new ArrayList<>();
-        for (ReleaseFolder release : ReleaseFolder.all()) {
+        for (RecordedReleaseFiles release : RecordedReleaseFiles.all()) {
             List<String> exports = release.lines("exports.txt");
             int found = 0;
             for (Path jar : release.files("jars")) {
@@ -96,8 +96,9 @@ class ApiCompatibilityIT {
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
         options.setOldClassPath(api.classPath().stream().map(Path::toString).toList());
-        options.setNewClassPath(
-                ReleaseFolder.currentClassPath().stream().map(Path::toString).toList());
+        options.setNewClassPath(RecordedReleaseFiles.currentClassPath().stream()
+                .map(Path::toString)
+                .toList());
         api.packages()
                 .forEach(name -> options.getFilters().getIncludes().add(new JavadocLikePackageFilter(name, true)));
         // Allow abstract methods to gain a default. japicmp objects to that because a class might inherit two defaults

@@ -22,9 +22,9 @@ class CommandCompatibilityIT {
     Path folder;
 
     static Stream<String> servers() {
-        return ReleaseFolder.all().stream()
+        return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> release.files("commands").stream())
-                .map(ReleaseFolder::baseName)
+                .map(RecordedReleaseFiles::baseName)
                 .distinct();
     }
 
@@ -36,7 +36,7 @@ class CommandCompatibilityIT {
             collect((List<?>) node.launcher(server).start().ask("COMMAND"), arities);
         }
         String file = "commands/" + server + ".txt";
-        for (ReleaseFolder release : ReleaseFolder.all()) {
+        for (RecordedReleaseFiles release : RecordedReleaseFiles.all()) {
             for (String line : release.has(file) ? release.lines(file) : List.<String>of()) {
                 String name = line.split(" ")[0];
                 long released = Long.parseLong(line.split(" ")[1]);

@@ -28,32 +28,32 @@ class DataDirectoryCompatibilityIT {
     Path folder;
 
     /**
-     * Returns the releases with recorded replies, which are all but the first; {@link FirstReleaseIT} checks the first.
+     * Returns the releases with recorded replies, which are all but the first; {@link FirstReleaseDataDirectoryIT} checks the first.
      */
-    static List<ReleaseFolder> releases() {
-        return ReleaseFolder.all().subList(1, ReleaseFolder.all().size());
+    static List<RecordedReleaseFiles> releases() {
+        return RecordedReleaseFiles.all().subList(1, RecordedReleaseFiles.all().size());
     }
 
-    static List<ReleaseFolder> allReleases() {
-        return ReleaseFolder.all();
+    static List<RecordedReleaseFiles> allReleases() {
+        return RecordedReleaseFiles.all();
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void cloneOpensReleasedSegmentLog(ReleaseFolder release) throws Exception {
+    void cloneOpensReleasedSegmentLog(RecordedReleaseFiles release) throws Exception {
         open(release, "clone-segment", node("clone"));
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void coordinatorOpensReleasedDirectory(ReleaseFolder release) throws Exception {
+    void coordinatorOpensReleasedDirectory(RecordedReleaseFiles release) throws Exception {
         open(release, "coordinator-segment", node("coordinator"));
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     @Tag("ci")
-    void cloneOpensReleasedLmdbAndChronicleLogs(ReleaseFolder release) throws Exception {
+    void cloneOpensReleasedLmdbAndChronicleLogs(RecordedReleaseFiles release) throws Exception {
         open(release, "clone-lmdb", node("clone"));
         open(release, "clone-chronicle", node("clone"));
     }
@@ -61,7 +61,7 @@ class DataDirectoryCompatibilityIT {
     @ParameterizedTest
     @MethodSource("releases")
     @Tag("ci")
-    void exampleServersOpenReleasedDirectories(ReleaseFolder release) throws Exception {
+    void exampleServersOpenReleasedDirectories(RecordedReleaseFiles release) throws Exception {
         open(release, "ticket-segment", node("ticket"));
         open(release, "timeseries-segment", node("timeseries"));
     }
@@ -69,7 +69,7 @@ class DataDirectoryCompatibilityIT {
     @ParameterizedTest
     @MethodSource("releases")
     @Tag("long")
-    void cloneOpensReleasedRatisDirectory(ReleaseFolder release) throws Exception {
+    void cloneOpensReleasedRatisDirectory(RecordedReleaseFiles release) throws Exception {
         NodeProcess node = node("clone", RATIS_PORT).withOption("--engine", "ratis");
         open(release, "clone-ratis", node.extraJars(RepositoryPaths.resolve("modules/engine-ratis/target/app/lib")));
     }
@@ -77,7 +77,7 @@ class DataDirectoryCompatibilityIT {
     @ParameterizedTest
     @MethodSource("releases")
     @Tag("ci")
-    void cloneRestoresReleasedBackup(ReleaseFolder release) throws Exception {
+    void cloneRestoresReleasedBackup(RecordedReleaseFiles release) throws Exception {
         Path backup = release.folder().resolve("data/clone-backup.bin");
         compareReplies(release, "clone-backup", node("clone").withOption("--restore", backup.toString()));
     }
@@ -85,7 +85,7 @@ class DataDirectoryCompatibilityIT {
     @ParameterizedTest
     @MethodSource("allReleases")
     @Tag("ci")
-    void releasedProgramAndPlugInsRunOnTheCurrentEngine(ReleaseFolder release) throws Exception {
+    void releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
         try (NodeProcess node = node("clone").program(release.cloneCommandOnCurrentEngine())) {
             if (release.has("data/clone-segment.zip")) {
                 open(release, "clone-segment", node);
@@ -105,12 +105,12 @@ class DataDirectoryCompatibilityIT {
         return new NodeProcess(folder.resolve("node" + port), port, options).launcher(launcher);
     }
 
-    private static void open(ReleaseFolder release, String name, NodeProcess node) throws Exception {
+    private static void open(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
         release.unpack(name, node.data());
         compareReplies(release, name, node);
     }
 
-    private static void compareReplies(ReleaseFolder release, String name, NodeProcess node) throws Exception {
+    private static void compareReplies(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
         List<String> lines = release.lines("data/" + name + ".txt");
         assertFalse(lines.isEmpty(), name);
         try (node) {

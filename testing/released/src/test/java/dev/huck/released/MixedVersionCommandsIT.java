@@ -26,7 +26,7 @@ class MixedVersionCommandsIT {
 
     @Test
     void newCommandsAreRefusedUntilAllNodesSupportThem() throws Exception {
-        List<String> release = ReleaseFolder.first().cloneCommand();
+        List<String> release = RecordedReleaseFiles.first().cloneCommand();
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             // The first node sets the timeouts for the cluster. Long timeouts keep the upgraded node the leader for as
             // long as the test needs.

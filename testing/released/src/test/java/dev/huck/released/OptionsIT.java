@@ -41,9 +41,9 @@ class OptionsIT {
 
     /** Returns the names of the help files: a program and its subcommand, joined by an underscore. */
     static Stream<String> programs() {
-        return ReleaseFolder.all().stream()
+        return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> release.files("help").stream())
-                .map(ReleaseFolder::baseName)
+                .map(RecordedReleaseFiles::baseName)
                 .filter(name -> !name.equals(PEERS))
                 .distinct();
     }
@@ -52,7 +52,7 @@ class OptionsIT {
     @MethodSource("programs")
     void programKeepsReleasedOptionsAndRequiresNoNewOnes(String program) throws Exception {
         String current = currentHelp(program);
-        for (ReleaseFolder release : ReleaseFolder.all()) {
+        for (RecordedReleaseFiles release : RecordedReleaseFiles.all()) {
             if (release.has("help/" + program + ".txt")) {
                 String released = String.join("\n", release.lines("help/" + program + ".txt"));
                 Set<String> missing = options(released);
@@ -81,7 +81,7 @@ class OptionsIT {
         if (program.startsWith("huck-server_")) {
             Path jars = Files.createDirectory(folder.resolve("jars"));
             Files.copy(
-                    ReleaseFolder.newest().folder().resolve("jars/example-timeseries.jar"),
+                    RecordedReleaseFiles.newest().folder().resolve("jars/example-timeseries.jar"),
                     jars.resolve("machine.jar"));
             variables = Map.of("HUCK_JARS", jars.toString());
         }

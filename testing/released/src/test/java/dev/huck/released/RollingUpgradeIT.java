@@ -22,24 +22,24 @@ class RollingUpgradeIT {
     @TempDir
     Path folder;
 
-    static List<ReleaseFolder> olderReleases() {
-        return ReleaseFolder.all().subList(0, ReleaseFolder.all().size() - 1);
+    static List<RecordedReleaseFiles> olderReleases() {
+        return RecordedReleaseFiles.all().subList(0, RecordedReleaseFiles.all().size() - 1);
     }
 
     @Test
     @Tag("ci")
     void rollingUpgradeFromNewestReleaseLosesNoWrite() throws Exception {
-        upgradeFrom(ReleaseFolder.newest());
+        upgradeFrom(RecordedReleaseFiles.newest());
     }
 
     @ParameterizedTest
     @MethodSource("olderReleases")
     @Tag("long")
-    void rollingUpgradeFromOlderReleaseLosesNoWrite(ReleaseFolder release) throws Exception {
+    void rollingUpgradeFromOlderReleaseLosesNoWrite(RecordedReleaseFiles release) throws Exception {
         upgradeFrom(release);
     }
 
-    private void upgradeFrom(ReleaseFolder release) throws Exception {
+    private void upgradeFrom(RecordedReleaseFiles release) throws Exception {
         List<String> released = release.cloneCommand();
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess first = cluster.prepare(List.of()).program(released).start();

@@ -8,16 +8,16 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.client.ClientRegistry;
 import dev.huck.transport.redcon.client.RespConnection;
+import dev.huck.transport.redcon.client.RespConnectionCommands;
 import dev.huck.transport.redcon.client.RespDispatcher;
 import dev.huck.transport.redcon.client.RespHandler;
-import dev.huck.transport.redcon.client.TransportCommands;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
-import dev.huck.transport.redcon.io.LogRateLimiter;
+import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import dev.huck.transport.redcon.peer.PeerHandshakeSettings;
 import dev.huck.transport.redcon.peer.PeerProtocol;
 import dev.huck.transport.redcon.peer.PeerReceiver;
-import dev.huck.transport.redcon.service.ServiceHandler;
+import dev.huck.transport.redcon.service.NonRespProtocolHandler;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
@@ -40,9 +40,9 @@ record ConnectionHandlerFactory(
         Options options,
         ClientRegistry clients,
         ConnectionLimiter limiter,
-        TransportCommands commands,
+        RespConnectionCommands commands,
         LargeMessageExecutor largeMessageExecutor,
-        LogRateLimiter refusalLog,
+        LogMessageRateLimiter refusalLog,
         BiConsumer<String, InetAddress> peers) {
 
     /**
@@ -74,7 +74,7 @@ record ConnectionHandlerFactory(
 
     private ChannelInboundHandler newServiceHandler(
             ClientSocket socket, Function<ByteConnection, ByteHandler> opener, Supplier<Client> client) {
-        return new ServiceHandler(socket, gateway, clients::isStopped, opener, client);
+        return new NonRespProtocolHandler(socket, gateway, clients::isStopped, opener, client);
     }
 
     ChannelInboundHandler newPeerHandler(SocketChannel channel) {

@@ -4,7 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
-import dev.huck.transport.redcon.service.ProtocolLoader;
+import dev.huck.transport.redcon.service.ProtocolPluginLoader;
 import java.io.IOException;
 
 /** Provides the transport "redcon": RESP and peer links on one port, over Netty. */
@@ -21,7 +21,7 @@ public final class RedconProvider implements TransportProvider {
     @Override
     public Transport open(Options options) throws IOException {
         try {
-            return RedconTransport.open(options, ProtocolLoader.find());
+            return RedconTransport.open(options, ProtocolPluginLoader.find());
         } catch (LinkageError e) {
             throw new HuckException.StartFailed(
                     "ERR the Netty on the path lacks what transport-redcon needs (" + e.getMessage()

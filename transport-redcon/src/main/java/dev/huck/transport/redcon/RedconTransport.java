@@ -12,12 +12,12 @@ import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Protocol;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.transport.redcon.client.ClientRegistry;
-import dev.huck.transport.redcon.client.MovingNotifier;
-import dev.huck.transport.redcon.client.TransportCommands;
+import dev.huck.transport.redcon.client.MovingPushMessageSender;
+import dev.huck.transport.redcon.client.RespConnectionCommands;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.IoThreads;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
-import dev.huck.transport.redcon.io.LogRateLimiter;
+import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.io.TcpKeepAlive;
 import dev.huck.transport.redcon.peer.HostResolver;
@@ -81,8 +81,8 @@ final class RedconTransport implements Transport {
 
     private final Options options;
     private final ClientRegistry clients;
-    private final MovingNotifier movingNotifier;
-    private final TransportCommands commands;
+    private final MovingPushMessageSender movingNotifier;
+    private final RespConnectionCommands commands;
     private final IoThreads threads = IoThreads.open();
     private final HostResolver resolver = new HostResolver();
     private final LargeMessageExecutor largeMessageExecutor = new LargeMessageExecutor();
@@ -123,8 +123,8 @@ final class RedconTransport implements Transport {
         this.secret = PeerSecret.of(options);
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
-        this.movingNotifier = new MovingNotifier(clients);
-        this.commands = new TransportCommands(clients, this::leads);
+        this.movingNotifier = new MovingPushMessageSender(clients);
+        this.commands = new RespConnectionCommands(clients, this::leads);
         this.port = bind(wanted, host);
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()
@@ -224,7 +224,7 @@ final class RedconTransport implements Transport {
                 new ConnectionLimiter(clients),
                 commands,
                 largeMessageExecutor,
-                new LogRateLimiter(),
+                new LogMessageRateLimiter(),
                 this::onPeerHeard);
         port.config().setAutoRead(true);
     }

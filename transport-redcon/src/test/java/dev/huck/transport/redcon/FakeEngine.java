@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fake engine that implements PING, ECHO and a few test commands. Like the real engine it processes batches on its
  * own thread and flushes once per batch; with {@code threaded} false it answers on the I/O thread. The names of its
- * test commands, ZEROS and TYPES, can't occur in the random input of {@link RedisDifferentialTest}.
+ * test commands, ZEROS and TYPES, can't occur in the random input of {@link RespDifferentialTest}.
  */
 public final class FakeEngine implements Gateway, AutoCloseable {
     public final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();

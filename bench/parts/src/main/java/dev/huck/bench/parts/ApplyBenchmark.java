@@ -15,11 +15,12 @@ import org.openjdk.jmh.annotations.State;
  * Measures applying committed commands to the Redis clone's data: about 100,000 keys, each once and in shuffled order.
  */
 @State(Scope.Thread)
-@OperationsPerInvocation(SetWorkload.KEYS)
+@OperationsPerInvocation(SetCommandWorkload.KEYS)
 public class ApplyBenchmark {
-    private final List<byte[]> sets = SetWorkload.entries();
-    private final List<Command> gets =
-            SetWorkload.keys().stream().map(key -> Command.of("GET", key)).toList();
+    private final List<byte[]> sets = SetCommandWorkload.entries();
+    private final List<Command> gets = SetCommandWorkload.keys().stream()
+            .map(key -> Command.of("GET", key))
+            .toList();
     private final StateMachineHarness replica = new StateMachineHarness();
     private Snapshot snapshot = replica.capture();
 

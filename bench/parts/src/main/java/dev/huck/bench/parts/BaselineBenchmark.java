@@ -12,11 +12,11 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 public class BaselineBenchmark {
-    private final byte[] payload = SetWorkload.entry();
+    private final byte[] payload = SetCommandWorkload.entry();
 
     /** Copies a log entry's payload and computes its checksum. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+    @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long copy() {
         byte[] copy = payload.clone();
         CRC32C checksum = new CRC32C();

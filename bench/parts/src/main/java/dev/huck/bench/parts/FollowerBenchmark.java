@@ -17,12 +17,12 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 public class FollowerBenchmark {
     private final RaftCoreHarness surroundings = new RaftCoreHarness();
-    private final byte[] payload = SetWorkload.entry();
+    private final byte[] payload = SetCommandWorkload.entry();
     private LogPosition last = surroundings.raft().last();
 
     /** Appends one log entry. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+    @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long append() {
         LogEntry entry = new LogEntry(last.index() + 1, RaftCoreHarness.TERM, payload);
         surroundings.run(new RaftEvent.MessageReceived(new Append(

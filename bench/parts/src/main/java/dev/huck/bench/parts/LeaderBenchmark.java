@@ -15,11 +15,11 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 public class LeaderBenchmark {
     private final RaftCoreHarness surroundings = RaftCoreHarness.ofLeader();
-    private final List<Command> commands = SetWorkload.commands();
+    private final List<Command> commands = SetCommandWorkload.commands();
 
     /** Commits one log entry. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+    @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long commit() {
         surroundings.run(new RaftEvent.Propose(1, commands, 1, 1));
         return surroundings.raft().appliedIndex();

@@ -28,21 +28,21 @@ public class LogAppendBenchmark {
     @Param({"HIGH", "MEDIUM", "LOW"})
     public Durability durability = Durability.HIGH;
 
-    private final byte[] payload = SetWorkload.entry();
+    private final byte[] payload = SetCommandWorkload.entry();
     private ScratchFolder scratch;
     private LogStore store;
 
     /** Opens an empty log store. */
     @Setup
     public void open() throws IOException {
-        scratch = BenchmarkFolders.createEmpty();
-        store = BenchmarkFolders.openLog(log, scratch, durability);
+        scratch = BenchmarkTempFolders.createEmpty();
+        store = BenchmarkTempFolders.openLog(log, scratch, durability);
         store.sync();
     }
 
     /** Appends one log entry. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+    @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long append() throws IOException {
         long next = store.last().index() + 1;
         store.append(List.of(new LogEntry(next, 1, payload)));

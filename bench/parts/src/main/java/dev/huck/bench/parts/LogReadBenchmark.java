@@ -31,9 +31,9 @@ public class LogReadBenchmark {
     /** Opens a log store and fills it with entries. */
     @Setup
     public void fill() throws IOException {
-        scratch = BenchmarkFolders.createEmpty();
-        store = BenchmarkFolders.openLog(log, scratch, durability);
-        List<byte[]> payloads = SetWorkload.entries();
+        scratch = BenchmarkTempFolders.createEmpty();
+        store = BenchmarkTempFolders.openLog(log, scratch, durability);
+        List<byte[]> payloads = SetCommandWorkload.entries();
         for (int i = 0; i < payloads.size(); i++) {
             store.append(List.of(new LogEntry(i + 1, 1, payloads.get(i))));
         }
@@ -42,7 +42,7 @@ public class LogReadBenchmark {
 
     /** Reads all log entries. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.KEYS)
+    @OperationsPerInvocation(SetCommandWorkload.KEYS)
     public long read() throws IOException {
         return store.read(1, entry -> true);
     }

@@ -3,7 +3,7 @@ package dev.huck.bench.parts;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
@@ -17,16 +17,17 @@ import org.openjdk.jmh.annotations.State;
  * Measures encoding and decoding, with checksum, of the message that carries a log entry from a leader to a follower.
  */
 @State(Scope.Thread)
-@OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+@OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
 public class PeerCodecBenchmark {
     private final PeerEnvelope envelope = new PeerEnvelope(
             1,
             1,
             2,
             "10.0.0.1:7481",
-            new Incarnation(1, 1),
+            new DataDirectoryIncarnation(1, 1),
             1,
-            new Append(1, 2, 1, 1, 1, new LogPosition(1, 1), List.of(new LogEntry(2, 1, SetWorkload.entry())), 1));
+            new Append(
+                    1, 2, 1, 1, 1, new LogPosition(1, 1), List.of(new LogEntry(2, 1, SetCommandWorkload.entry())), 1));
     private final byte[] frame = PeerCodec.encode(envelope);
 
     /** Encodes the message, as the leader does for each follower. */

@@ -25,9 +25,9 @@ public class ReadIndexBenchmark {
      * Confirms leadership once for a batch of reads, as for reads that arrive while a heartbeat round is in progress.
      */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+    @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long shared() {
-        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
+        for (int i = 0; i < SetCommandWorkload.BATCH_SIZE; i++) {
             surroundings.enqueue(new RaftEvent.Read(i));
         }
         surroundings.runUntilIdle();

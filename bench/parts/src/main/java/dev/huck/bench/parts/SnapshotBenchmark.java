@@ -26,15 +26,15 @@ public class SnapshotBenchmark {
     /** Populates the store with all keys. */
     @Setup
     public void fill() throws StateMachineFault, IOException {
-        replica.apply(SetWorkload.entries());
-        scratch = BenchmarkFolders.createEmpty();
+        replica.apply(SetCommandWorkload.entries());
+        scratch = BenchmarkTempFolders.createEmpty();
         disk = new FileSystemDisk(scratch.folder());
         files = SnapshotStore.open(disk, 1);
     }
 
     /** Saves a snapshot of all keys; the cost is reported per key. */
     @Benchmark
-    @OperationsPerInvocation(SetWorkload.KEYS)
+    @OperationsPerInvocation(SetCommandWorkload.KEYS)
     public long save() throws IOException {
         return files.save(new LogPosition(++index, 1), Configuration.EMPTY, 0, 0, replica.capture())
                 .length();

@@ -5,11 +5,11 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.StateDigest;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -24,8 +24,8 @@ final class StateMachineHarness {
     private final CloneMachine machine = new CloneMachine();
     private final WriteExecutor pass = new WriteExecutor();
     private final RecordingApplier applier = new RecordingApplier();
-    private final CommandContext context = new CommandContext();
-    private final ReplyGuard discardedReply = new ReplyGuard(() -> {});
+    private final AppliedWriteContext context = new AppliedWriteContext();
+    private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;
 

@@ -27,6 +27,6 @@ class RaftCoreHarnessTest {
     void leaderConfirmsSingleAndBatchedReads() {
         ReadIndexBenchmark reads = new ReadIndexBenchmark();
         assertEquals(1, reads.alone());
-        assertEquals(1 + SetWorkload.BATCH_SIZE, reads.shared());
+        assertEquals(1 + SetCommandWorkload.BATCH_SIZE, reads.shared());
     }
 }

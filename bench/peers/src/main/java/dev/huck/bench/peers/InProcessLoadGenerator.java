@@ -16,7 +16,7 @@ final class InProcessLoadGenerator {
     private static final double NANOS_PER_MICRO = 1e3;
 
     private final byte[] command = ReplicatedCounter.command();
-    private final EmbeddedRaftPeer peer;
+    private final BenchmarkedRaftNode peer;
     private final int outstanding;
     private final Thread thread = Thread.currentThread();
     private final Histogram latencies = new ConcurrentHistogram(3);
@@ -25,7 +25,7 @@ final class InProcessLoadGenerator {
     private volatile boolean waiting;
     private long sent;
 
-    InProcessLoadGenerator(EmbeddedRaftPeer peer, int outstanding) {
+    InProcessLoadGenerator(BenchmarkedRaftNode peer, int outstanding) {
         this.peer = peer;
         this.outstanding = outstanding;
     }

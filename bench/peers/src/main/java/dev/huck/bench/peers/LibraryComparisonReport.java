@@ -10,7 +10,8 @@ import java.util.function.ToDoubleFunction;
 
 /** Formats the measurements of all Raft libraries as a comparison table. */
 final class LibraryComparisonReport {
-    private record RoundResult(int round, int outstanding, RaftLibrary library, ClusterMeasurement measured) {}
+    private record RoundResult(
+            int round, int outstanding, BenchmarkedRaftLibrary library, ClusterMeasurement measured) {}
 
     private final Map<String, String> about;
     private final List<RoundResult> entries = new ArrayList<>();
@@ -30,7 +31,7 @@ final class LibraryComparisonReport {
         failures.add(what);
     }
 
-    void add(int round, int outstanding, RaftLibrary library, ClusterMeasurement measured) {
+    void add(int round, int outstanding, BenchmarkedRaftLibrary library, ClusterMeasurement measured) {
         entries.add(new RoundResult(round, outstanding, library, measured));
     }
 
@@ -47,7 +48,7 @@ final class LibraryComparisonReport {
                 "Huck on Chronicle is");
         for (int outstanding :
                 entries.stream().mapToInt(RoundResult::outstanding).distinct().toArray()) {
-            for (RaftLibrary library : RaftLibrary.values()) {
+            for (BenchmarkedRaftLibrary library : BenchmarkedRaftLibrary.values()) {
                 List<ClusterMeasurement> rounds = entries.stream()
                         .filter(entry -> entry.outstanding == outstanding && entry.library == library)
                         .map(RoundResult::measured)
@@ -60,8 +61,8 @@ final class LibraryComparisonReport {
                             median("%,.0f", rounds, ClusterMeasurement::p50),
                             median("%,.0f", rounds, ClusterMeasurement::p99),
                             median("%,.1f", rounds, ClusterMeasurement::processorMicros),
-                            ratio(RaftLibrary.HUCK_LMDB, library, outstanding),
-                            ratio(RaftLibrary.HUCK_CHRONICLE, library, outstanding));
+                            ratio(BenchmarkedRaftLibrary.HUCK_LMDB, library, outstanding),
+                            ratio(BenchmarkedRaftLibrary.HUCK_CHRONICLE, library, outstanding));
                 }
             }
         }
@@ -76,7 +77,7 @@ final class LibraryComparisonReport {
      * Returns Huck's throughput relative to another library's, as the median of the per-round ratios, because the
      * host's speed varies between rounds.
      */
-    private String ratio(RaftLibrary huck, RaftLibrary other, int outstanding) {
+    private String ratio(BenchmarkedRaftLibrary huck, BenchmarkedRaftLibrary other, int outstanding) {
         List<Double> ratios = new ArrayList<>();
         for (RoundResult ours : entries) {
             for (RoundResult theirs : entries) {
@@ -90,7 +91,7 @@ final class LibraryComparisonReport {
             }
         }
         // A library that writes nothing to disk gets no ratio.
-        return ratios.isEmpty() || other.isHuck() || other == RaftLibrary.MICRORAFT_MEMORY
+        return ratios.isEmpty() || other.isHuck() || other == BenchmarkedRaftLibrary.MICRORAFT_MEMORY
                 ? ""
                 : median("%.2f × as fast", ratios, Double::doubleValue);
     }

@@ -31,19 +31,21 @@ final class PeerProcessMain {
         System.setOut(System.err); // Keeps the libraries' own output out of the answers.
         List<Integer> ports =
                 Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList();
-        PeerNodeConfig config = new PeerNodeConfig(Integer.parseInt(arguments[1]), ports, Path.of(arguments[2]));
+        BenchmarkedNodeConfig config =
+                new BenchmarkedNodeConfig(Integer.parseInt(arguments[1]), ports, Path.of(arguments[2]));
         try {
             Files.createDirectories(config.folder());
-            answer(answers, RaftLibrary.valueOf(arguments[0]), config);
+            answer(answers, BenchmarkedRaftLibrary.valueOf(arguments[0]), config);
         } catch (Throwable e) {
             e.printStackTrace();
         }
         Runtime.getRuntime().halt(0); // Exits even if the library has left threads running.
     }
 
-    private static void answer(PrintStream answers, RaftLibrary library, PeerNodeConfig config) throws IOException {
+    private static void answer(PrintStream answers, BenchmarkedRaftLibrary library, BenchmarkedNodeConfig config)
+            throws IOException {
         ReplicatedCounter sum = new ReplicatedCounter();
-        EmbeddedRaftPeer peer = library.open(config, sum);
+        BenchmarkedRaftNode peer = library.open(config, sum);
         answers.println(OPEN);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String request = requests.readLine(); request != null; request = requests.readLine()) {
@@ -51,7 +53,7 @@ final class PeerProcessMain {
         }
     }
 
-    private static Object answer(String[] request, EmbeddedRaftPeer peer, ReplicatedCounter sum) {
+    private static Object answer(String[] request, BenchmarkedRaftNode peer, ReplicatedCounter sum) {
         return switch (request[0]) {
             case LEADS -> peer.isLeader();
             case SUM -> sum.get();

@@ -86,12 +86,13 @@ public final class PeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<RaftLibrary> libraries = Arrays.stream(RaftLibrary.values())
+        List<BenchmarkedRaftLibrary> libraries = Arrays.stream(BenchmarkedRaftLibrary.values())
                 .filter(library -> only.stream().anyMatch(library.toString()::startsWith))
                 .toList();
         if (libraries.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "no library matches " + only + "; there are " + List.of(RaftLibrary.values()));
+                    spec.commandLine(),
+                    "no library matches " + only + "; there are " + List.of(BenchmarkedRaftLibrary.values()));
         }
         String commit = BenchmarkHost.commit(ProjectPaths.FOLDER);
         Map<String, String> about = BenchmarkHost.describe(ProjectPaths.FOLDER);
@@ -103,7 +104,7 @@ public final class PeersCommand implements Callable<Integer> {
         LibraryComparisonReport report = new LibraryComparisonReport(about);
         int failures = 0;
         for (int round = 1; round <= (rounds != null ? rounds : quick ? 1 : 5); round++) {
-            for (RaftLibrary library : libraries) {
+            for (BenchmarkedRaftLibrary library : libraries) {
                 try {
                     measure(round, library, report);
                 } catch (IOException e) {
@@ -135,7 +136,7 @@ public final class PeersCommand implements Callable<Integer> {
     /**
      * Measures one cluster. The load with the most commands in flight runs first, because it warms up the JVMs fastest.
      */
-    private void measure(int round, RaftLibrary library, LibraryComparisonReport report) throws IOException {
+    private void measure(int round, BenchmarkedRaftLibrary library, LibraryComparisonReport report) throws IOException {
         Path run = directory.toAbsolutePath().resolve("run"); // The folder is deleted after the measurement.
         try (ChildProcesses children = new ChildProcesses(new ScratchFolder(run));
                 RaftLibraryCluster cluster = new RaftLibraryCluster(children, run, library)) {

@@ -15,16 +15,16 @@ final class RaftLibraryCluster implements AutoCloseable {
     private static final int NODES = 3;
 
     private final ChildProcesses children;
-    private final List<PeerProcessHandle> nodes = new ArrayList<>();
+    private final List<BenchmarkedNodeProcess> nodes = new ArrayList<>();
     private long commands;
 
-    RaftLibraryCluster(ChildProcesses children, Path folder, RaftLibrary library) throws IOException {
+    RaftLibraryCluster(ChildProcesses children, Path folder, BenchmarkedRaftLibrary library) throws IOException {
         this.children = children;
         List<Integer> ports = BenchmarkHost.freePorts(NODES);
         try {
             for (int i = 0; i < NODES; i++) {
-                nodes.add(
-                        new PeerProcessHandle(children, library, new PeerNodeConfig(i, ports, folder.resolve("" + i))));
+                nodes.add(new BenchmarkedNodeProcess(
+                        children, library, new BenchmarkedNodeConfig(i, ports, folder.resolve("" + i))));
             }
             leader();
         } catch (IOException e) {
@@ -33,9 +33,9 @@ final class RaftLibraryCluster implements AutoCloseable {
         }
     }
 
-    private PeerProcessHandle leader() throws IOException {
+    private BenchmarkedNodeProcess leader() throws IOException {
         return Await.retrying("leader", () -> {
-            for (PeerProcessHandle node : nodes) {
+            for (BenchmarkedNodeProcess node : nodes) {
                 if (Boolean.parseBoolean(node.ask(PeerProcessMain.LEADS))) {
                     return node;
                 }
@@ -46,7 +46,7 @@ final class RaftLibraryCluster implements AutoCloseable {
 
     /** Makes the leader keep the given number of commands in flight for the given time, and measures the cluster. */
     ClusterMeasurement load(int outstanding, Duration time) throws IOException {
-        PeerProcessHandle leader = leader();
+        BenchmarkedNodeProcess leader = leader();
         Duration before = cpuTime();
         String answer = leader.ask(PeerProcessMain.LOAD + " " + outstanding + " " + time.toMillis());
         Duration used = cpuTime().minus(before);
@@ -61,7 +61,7 @@ final class RaftLibraryCluster implements AutoCloseable {
 
     /** Verifies that every node has applied every command exactly once. */
     void verifyAppliedOnce() throws IOException {
-        for (PeerProcessHandle node : nodes) {
+        for (BenchmarkedNodeProcess node : nodes) {
             Await.retrying("node that has applied " + commands + " commands", () -> {
                 String sum = node.ask(PeerProcessMain.SUM);
                 return sum.equals("" + commands) ? sum : null;
@@ -70,7 +70,7 @@ final class RaftLibraryCluster implements AutoCloseable {
     }
 
     private Duration cpuTime() {
-        return nodes.stream().map(PeerProcessHandle::cpuTime).reduce(Duration.ZERO, Duration::plus);
+        return nodes.stream().map(BenchmarkedNodeProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 
     @Override

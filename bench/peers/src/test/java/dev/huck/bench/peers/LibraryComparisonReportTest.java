@@ -13,8 +13,8 @@ class LibraryComparisonReportTest {
 
     @Test
     void inMemoryLibraryGetsNoThroughputRatio() {
-        measured(report, 1, RaftLibrary.HUCK_LMDB, 100);
-        measured(report, 1, RaftLibrary.MICRORAFT_MEMORY, 900);
+        measured(report, 1, BenchmarkedRaftLibrary.HUCK_LMDB, 100);
+        measured(report, 1, BenchmarkedRaftLibrary.MICRORAFT_MEMORY, 900);
         assertFalse(report.markdown().contains("as fast"), report.markdown());
     }
 
@@ -26,15 +26,16 @@ class LibraryComparisonReportTest {
 
     @Test
     void ratiosCompareMeasurementsOfTheSameRound() {
-        measured(report, 1, RaftLibrary.HUCK_LMDB, 100);
-        measured(report, 1, RaftLibrary.RATIS, 50);
-        measured(report, 2, RaftLibrary.HUCK_LMDB, 900);
-        measured(report, 2, RaftLibrary.RATIS, 300);
-        measured(report, 3, RaftLibrary.RATIS, 1); // Huck has no measurement in this round.
+        measured(report, 1, BenchmarkedRaftLibrary.HUCK_LMDB, 100);
+        measured(report, 1, BenchmarkedRaftLibrary.RATIS, 50);
+        measured(report, 2, BenchmarkedRaftLibrary.HUCK_LMDB, 900);
+        measured(report, 2, BenchmarkedRaftLibrary.RATIS, 300);
+        measured(report, 3, BenchmarkedRaftLibrary.RATIS, 1); // Huck has no measurement in this round.
         assertTrue(report.markdown().contains("| 2.50 × as fast |"), report.markdown());
     }
 
-    private static void measured(LibraryComparisonReport report, int round, RaftLibrary library, double perSecond) {
+    private static void measured(
+            LibraryComparisonReport report, int round, BenchmarkedRaftLibrary library, double perSecond) {
         report.add(round, 64, library, new ClusterMeasurement(perSecond, 1, 2, 3));
     }
 }

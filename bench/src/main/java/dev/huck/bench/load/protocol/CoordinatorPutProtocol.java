@@ -15,20 +15,20 @@ final class CoordinatorPutProtocol implements LoadProtocol {
 
     static final String KEY = "/" + "0".repeat(DIGITS);
 
-    private final RequestTemplate put;
+    private final LoadRequestTemplate put;
     private final LongSupplier keys;
     private final Function<ErrorReplyCounter, ProtocolReplyCounter> replies;
 
     private CoordinatorPutProtocol(
             byte[] put, LongSupplier keys, Function<ErrorReplyCounter, ProtocolReplyCounter> replies) {
-        this.put = new RequestTemplate(put, DIGITS);
+        this.put = new LoadRequestTemplate(put, DIGITS);
         this.keys = keys;
         this.replies = replies;
     }
 
     static LoadProtocol resp(int size, LongSupplier keys) {
         return new CoordinatorPutProtocol(
-                RespSetGetProtocol.encode("KEY", "PUT", KEY, RequestTemplate.randomLetters(size)),
+                RespSetGetProtocol.encode("KEY", "PUT", KEY, LoadRequestTemplate.randomLetters(size)),
                 keys,
                 RespReplyCounter::new);
     }
@@ -36,7 +36,7 @@ final class CoordinatorPutProtocol implements LoadProtocol {
     static LoadProtocol http(int size, LongSupplier keys) {
         String put =
                 "PUT /api/keys" + KEY + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nContent-Length: "
-                        + size + "\r\n\r\n" + RequestTemplate.randomLetters(size);
+                        + size + "\r\n\r\n" + LoadRequestTemplate.randomLetters(size);
         return new CoordinatorPutProtocol(put.getBytes(StandardCharsets.US_ASCII), keys, HttpResponseCounter::new);
     }
 

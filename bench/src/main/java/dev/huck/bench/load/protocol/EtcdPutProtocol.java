@@ -32,7 +32,7 @@ final class EtcdPutProtocol implements LoadProtocol {
     private static final int SECOND_STREAM = 3;
 
     private final byte[] message;
-    private final RequestTemplate put;
+    private final LoadRequestTemplate put;
     private final int dataFrame;
     private final LongSupplier keys;
     /** Stream ids only have to increase within a connection, so all connections share one counter. */
@@ -43,7 +43,7 @@ final class EtcdPutProtocol implements LoadProtocol {
         this.message = message(size);
         byte[] headers = join(POST_HTTP, INDEXED_HEADERS);
         this.dataFrame = FRAME_HEADER_BYTES + headers.length;
-        this.put = new RequestTemplate(request(0, headers), CoordinatorPutProtocol.DIGITS);
+        this.put = new LoadRequestTemplate(request(0, headers), CoordinatorPutProtocol.DIGITS);
     }
 
     @Override
@@ -112,7 +112,7 @@ final class EtcdPutProtocol implements LoadProtocol {
     private static byte[] message(int size) {
         ByteArrayOutputStream fields = new ByteArrayOutputStream();
         field(fields, 1, CoordinatorPutProtocol.KEY);
-        field(fields, 2, RequestTemplate.randomLetters(size));
+        field(fields, 2, LoadRequestTemplate.randomLetters(size));
         ByteBuffer message = ByteBuffer.allocate(1 + Integer.BYTES + fields.size());
         return message.put((byte) 0)
                 .putInt(fields.size())

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 public final class RespSetGetProtocol implements LoadProtocol {
     private static final int DIGITS = 12;
 
-    private final OperationMix mix;
+    private final LoadOperationMix mix;
     private final LongSupplier keys;
-    private final RequestTemplate set;
-    private final RequestTemplate get;
+    private final LoadRequestTemplate set;
+    private final LoadRequestTemplate get;
     private boolean isSetNext;
 
     /**
@@ -20,12 +20,12 @@ public final class RespSetGetProtocol implements LoadProtocol {
      * @param size the size of a value; each size has its own keys, so that a GET finds a value of the expected size
      * @param keys returns the number of the next key, below 10¹²
      */
-    public RespSetGetProtocol(OperationMix mix, int size, LongSupplier keys) {
+    public RespSetGetProtocol(LoadOperationMix mix, int size, LongSupplier keys) {
         this.mix = mix;
         this.keys = keys;
         String key = "key:" + size + ":" + "0".repeat(DIGITS);
-        set = new RequestTemplate(encode("SET", key, RequestTemplate.randomLetters(size)), DIGITS);
-        get = new RequestTemplate(encode("GET", key), DIGITS);
+        set = new LoadRequestTemplate(encode("SET", key, LoadRequestTemplate.randomLetters(size)), DIGITS);
+        get = new LoadRequestTemplate(encode("GET", key), DIGITS);
     }
 
     @Override
@@ -36,7 +36,7 @@ public final class RespSetGetProtocol implements LoadProtocol {
     @Override
     public void writeNextRequest(ByteBuffer out) {
         isSetNext = !isSetNext;
-        boolean isSet = mix == OperationMix.SET || (mix == OperationMix.MIXED && isSetNext);
+        boolean isSet = mix == LoadOperationMix.SET || (mix == LoadOperationMix.MIXED && isSetNext);
         (isSet ? set : get).put(out, keys.getAsLong());
     }
 

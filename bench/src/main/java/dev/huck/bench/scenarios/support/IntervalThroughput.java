@@ -21,7 +21,7 @@ public record IntervalThroughput(double perSecond, double seconds) {
     }
 
     /** Keeps a load on a server until a condition is true. */
-    public static IntervalThroughput until(SetLoad sets, ServerUnderTest server, StopCondition stopCondition)
+    public static IntervalThroughput until(SetCommandLoad sets, ServerUnderTest server, StopCondition stopCondition)
             throws IOException {
         long begin = System.nanoTime();
         double operations = 0;

@@ -3,11 +3,11 @@ package dev.huck.example.clone.btree;
 import java.util.Arrays;
 
 /** A leaf or branch node of a {@link CopyOnWriteBTree}. */
-abstract sealed class BTreeNode permits LeafNode, BranchNode {
+abstract sealed class BTreeNode permits BTreeLeafNode, BTreeBranchNode {
     final long epoch;
-    NodeKeys keys;
+    BTreeNodeKeys keys;
 
-    BTreeNode(long epoch, NodeKeys keys) {
+    BTreeNode(long epoch, BTreeNodeKeys keys) {
         this.epoch = epoch;
         this.keys = keys;
     }

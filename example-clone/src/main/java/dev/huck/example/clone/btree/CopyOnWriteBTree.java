@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The tree is not thread-safe, but its captured views are.
  */
-public final class CopyOnWriteBTree implements ReadableTree {
+public final class CopyOnWriteBTree implements ReadableBTree {
     /**
      * The maximum number of entries in a leaf or of children in a branch. It equals the number of bits in a leaf's
-     * {@link LeafMarkBits}.
+     * {@link BTreeLeafMarkBits}.
      */
     static final int CAPACITY = Long.SIZE;
     /** The approximate memory overhead of an entry, in addition to its key and value. */
@@ -33,7 +33,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
     private static final int MAX_BUFFERED_VALUE_BYTES = 1 << 16;
 
     private final OverwriteListener overwritten;
-    private BTreeNode root = new LeafNode(0, NodeKeys.NONE, new PackedByteStrings(), 0);
+    private BTreeNode root = new BTreeLeafNode(0, BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
     private long size;
     /** The total length of all keys and values. */
     private long bytes;
@@ -53,7 +53,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
     private int prefetchSink;
 
     /** An immutable point-in-time view of the tree. */
-    public static final class CapturedView implements ReadableTree {
+    public static final class CapturedView implements ReadableBTree {
         private final long size;
         private final CopyOnWriteTracker.TreeCapture capture;
         /** The captured root node; null after the view has been released. */
@@ -156,10 +156,10 @@ public final class CopyOnWriteBTree implements ReadableTree {
     public byte @Nullable [] get(byte[] key) {
         flushWrites();
         BTreeNode node = root;
-        while (node instanceof BranchNode branch) {
+        while (node instanceof BTreeBranchNode branch) {
             node = branch.child(key);
         }
-        LeafNode leaf = (LeafNode) node;
+        BTreeLeafNode leaf = (BTreeLeafNode) node;
         int at = leaf.keys.find(key);
         if (at < 0) {
             return null;
@@ -173,7 +173,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
         flushWrites();
         BTreeNode node = root;
         long left = rank;
-        while (node instanceof BranchNode branch) {
+        while (node instanceof BTreeBranchNode branch) {
             int at = 0;
             while (left >= branch.counts.get(at)) {
                 left -= branch.counts.get(at);
@@ -193,12 +193,12 @@ public final class CopyOnWriteBTree implements ReadableTree {
     private static long rank(BTreeNode top, byte[] key) {
         BTreeNode node = top;
         long before = 0;
-        while (node instanceof BranchNode branch) {
+        while (node instanceof BTreeBranchNode branch) {
             int at = branch.childFor(key);
             before += branch.counts.before(at);
             node = branch.children[at];
         }
-        return before + ((LeafNode) node).lowerBound(key);
+        return before + ((BTreeLeafNode) node).lowerBound(key);
     }
 
     /** Whether the value most recently returned by {@link #get} or {@link #remove} is marked. */
@@ -242,13 +242,13 @@ public final class CopyOnWriteBTree implements ReadableTree {
         BTreeNode[] nodes = new BTreeNode[bufferedCount];
         Arrays.fill(nodes, root);
         prefetch(nodes);
-        while (nodes[0] instanceof BranchNode) { // all leaves have the same depth
+        while (nodes[0] instanceof BTreeBranchNode) { // all leaves have the same depth
             for (int i = 0; i < bufferedCount; i++) {
-                nodes[i] = ((BranchNode) nodes[i]).child(bufferedKeys[i]);
+                nodes[i] = ((BTreeBranchNode) nodes[i]).child(bufferedKeys[i]);
             }
             prefetch(nodes);
         }
-        NodeKeys[] keys = new NodeKeys[bufferedCount];
+        BTreeNodeKeys[] keys = new BTreeNodeKeys[bufferedCount];
         int[] counts = new int[bufferedCount];
         int[] indexes = new int[bufferedCount];
         for (int i = 0; i < bufferedCount; i++) {
@@ -258,7 +258,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
         }
         captures.refresh();
         for (int i = 0; i < bufferedCount; i++) {
-            LeafNode leaf = (LeafNode) nodes[i];
+            BTreeLeafNode leaf = (BTreeLeafNode) nodes[i];
             // An earlier write of this batch may have split this leaf or added a key to it.
             boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
             if (indexes[i] >= 0 && isUnchanged && !captures.isCaptured(leaf.epoch)) {
@@ -302,12 +302,13 @@ public final class CopyOnWriteBTree implements ReadableTree {
     private void insert(byte[] key, byte[] value, boolean mark) {
         root = writable(root);
         if (root.isFull()) {
-            root = new BranchNode(captures.epoch(), NodeKeys.NONE, new BTreeNode[] {root}, SubtreeCounts.of(size));
-            ((BranchNode) root).split(0, key);
+            root = new BTreeBranchNode(
+                    captures.epoch(), BTreeNodeKeys.NONE, new BTreeNode[] {root}, BTreeSubtreeCounts.of(size));
+            ((BTreeBranchNode) root).split(0, key);
         }
         // Full nodes are split on the way down, so the parent always has space for the new child of a split.
         BTreeNode node = root;
-        while (node instanceof BranchNode branch) {
+        while (node instanceof BTreeBranchNode branch) {
             int at = branch.childFor(key);
             if (branch.writableChild(at, captures).isFull()) {
                 branch.split(at, key);
@@ -315,7 +316,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
             }
             node = branch.children[at];
         }
-        LeafNode leaf = (LeafNode) node;
+        BTreeLeafNode leaf = (BTreeLeafNode) node;
         int at = leaf.keys.find(key);
         bytes += at < 0 ? (long) key.length + value.length : value.length - leaf.values.length(at);
         if (at < 0) {
@@ -331,7 +332,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
     /** Descends the tree a second time to increment the subtree counts. Only new keys need this pass. */
     private void incrementCounts(byte[] key) {
         BTreeNode node = root;
-        while (node instanceof BranchNode branch) {
+        while (node instanceof BTreeBranchNode branch) {
             int at = branch.childFor(key);
             branch.counts.add(at, 1);
             node = branch.children[at];
@@ -348,7 +349,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
         captures.refresh();
         root = writable(root);
         remove(root, key);
-        while (root instanceof BranchNode branch && branch.children.length == 1) {
+        while (root instanceof BTreeBranchNode branch && branch.children.length == 1) {
             root = branch.children[0];
         }
         size--;
@@ -365,17 +366,17 @@ public final class CopyOnWriteBTree implements ReadableTree {
         captures.refresh();
         root = writable(root);
         size -= remove(root, from, to);
-        while (root instanceof BranchNode branch && branch.children.length == 1) {
+        while (root instanceof BTreeBranchNode branch && branch.children.length == 1) {
             root = branch.children[0];
         }
-        if (root instanceof BranchNode && root.size() == 0) {
-            root = new LeafNode(captures.epoch(), NodeKeys.NONE, new PackedByteStrings(), 0);
+        if (root instanceof BTreeBranchNode && root.size() == 0) {
+            root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         }
     }
 
     /** Removes a key range from a subtree, and returns the number of removed entries. */
     private long remove(BTreeNode node, byte[] from, byte[] to) {
-        if (node instanceof BranchNode branch) {
+        if (node instanceof BTreeBranchNode branch) {
             int first = branch.childFor(from);
             int last = branch.childFor(to);
             long removed = remove(branch, first, from, to);
@@ -391,7 +392,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
             branch.dropOrMergeChild(first, captures);
             return removed;
         }
-        LeafNode leaf = (LeafNode) node;
+        BTreeLeafNode leaf = (BTreeLeafNode) node;
         long before = leaf.size();
         int begin = leaf.lowerBound(from);
         for (int at = leaf.lowerBound(to) - 1; at >= begin; at--) {
@@ -401,7 +402,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
         return before - leaf.size();
     }
 
-    private long remove(BranchNode branch, int child, byte[] from, byte[] to) {
+    private long remove(BTreeBranchNode branch, int child, byte[] from, byte[] to) {
         long removed = remove(branch.writableChild(child, captures), from, to);
         branch.counts.add(child, -removed);
         return removed;
@@ -411,19 +412,19 @@ public final class CopyOnWriteBTree implements ReadableTree {
     public void clear() {
         flushWrites();
         captures.dropSpareArrays();
-        root = new LeafNode(captures.epoch(), NodeKeys.NONE, new PackedByteStrings(), 0);
+        root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         size = 0;
         bytes = 0;
     }
 
     private void remove(BTreeNode node, byte[] key) {
-        if (node instanceof BranchNode branch) {
+        if (node instanceof BTreeBranchNode branch) {
             int at = branch.childFor(key);
             remove(branch.writableChild(at, captures), key);
             branch.counts.add(at, -1);
             branch.dropOrMergeChild(at, captures);
         } else {
-            ((LeafNode) node).removeAt(node.keys.find(key));
+            ((BTreeLeafNode) node).removeAt(node.keys.find(key));
         }
     }
 
@@ -432,7 +433,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
     }
 
     private static boolean visit(BTreeNode node, byte[] from, EntryVisitor visitor) {
-        if (node instanceof BranchNode branch) {
+        if (node instanceof BTreeBranchNode branch) {
             for (int at = branch.childFor(from); at < branch.children.length; at++) {
                 if (!visit(branch.children[at], from, visitor)) {
                     return false;
@@ -440,7 +441,7 @@ public final class CopyOnWriteBTree implements ReadableTree {
             }
             return true;
         }
-        LeafNode leaf = (LeafNode) node;
+        BTreeLeafNode leaf = (BTreeLeafNode) node;
         for (int at = leaf.lowerBound(from); at < leaf.keys.count(); at++) {
             if (!leaf.values.visitValue(at, leaf.keys.get(at), leaf.isMarked(at), visitor)) {
                 return false;

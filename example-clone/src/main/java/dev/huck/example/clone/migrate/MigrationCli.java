@@ -1,6 +1,6 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.example.clone.migrate.ImportSession.ExistingDataPolicy;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -75,24 +75,24 @@ public final class MigrationCli {
         if (modes.size() > 1) {
             throw new MigrationException(MigrationException.USAGE, String.join(" and ", modes) + " exclude each other");
         }
-        ProgressPrinter printer = new ProgressPrinter(System.out);
-        TargetCluster cluster = new TargetCluster(nodes(given), printer::print);
+        MigrationProgressPrinter printer = new MigrationProgressPrinter(System.out);
+        MigrationTargetClient cluster = new MigrationTargetClient(nodes(given), printer::print);
         ExistingDataPolicy existingData = modes.contains("--replace")
                 ? ExistingDataPolicy.REPLACE
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
         String from = given.matchedPositionalValue(0, "");
         if (!follows) {
-            new RdbFileImporter(Path.of(from), existingData, new ImportSession(cluster), printer).run();
+            new RdbFileImporter(Path.of(from), existingData, new RedisImportSession(cluster), printer).run();
             return;
         }
         SourceRedis source =
                 new SourceRedis(ServerEndpoint.parse(from, REDIS_PORT, secret("FROM"), certificates(given, "--from")));
         if (modes.contains("--switch")) {
-            new Switchover(source, cluster, printer).run();
+            new MigrationSwitchover(source, cluster, printer).run();
         } else if (modes.contains("--finish")) {
-            new Switchover(source, cluster, printer).finish();
+            new MigrationSwitchover(source, cluster, printer).finish();
         } else {
-            new RedisFollower(source, existingData, new ImportSession(cluster), printer).run();
+            new LiveRedisImporter(source, existingData, new RedisImportSession(cluster), printer).run();
         }
     }
 

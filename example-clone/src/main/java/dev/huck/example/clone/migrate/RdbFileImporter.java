@@ -1,7 +1,7 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.example.clone.migrate.CommandBatchQueue.CommandBatch;
-import dev.huck.example.clone.migrate.ImportSession.ExistingDataPolicy;
+import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,11 +14,12 @@ import java.util.List;
 final class RdbFileImporter {
     private final Path file;
     private final ExistingDataPolicy existingData;
-    private final ImportSession run;
-    private final ProgressPrinter printer;
+    private final RedisImportSession run;
+    private final MigrationProgressPrinter printer;
     private final long now = System.currentTimeMillis();
 
-    RdbFileImporter(Path file, ExistingDataPolicy existingData, ImportSession run, ProgressPrinter printer) {
+    RdbFileImporter(
+            Path file, ExistingDataPolicy existingData, RedisImportSession run, MigrationProgressPrinter printer) {
         this.file = file;
         this.existingData = existingData;
         this.run = run;
@@ -29,7 +30,7 @@ final class RdbFileImporter {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new MigrationException(file + " is not a file that can be read");
         }
-        ImportStatus status = run.status();
+        RedisImportStatus status = run.status();
         if (status.isImporting() && existingData != ExistingDataPolicy.REPLACE) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
@@ -58,22 +59,22 @@ final class RdbFileImporter {
                             + " partial data with the command IMPORT END: until then the cluster refuses writes.");
         }
         run.end();
-        printer.print("imported " + ProgressPrinter.count(checked.keys(), "key")
+        printer.print("imported " + MigrationProgressPrinter.count(checked.keys(), "key")
                 + (checked.expired() == 0
                         ? ""
-                        : "; left out " + ProgressPrinter.count(checked.expired(), "expired key")));
+                        : "; left out " + MigrationProgressPrinter.count(checked.expired(), "expired key")));
     }
 
     private void copy(long keys) throws InterruptedException {
-        CommandBatchQueue batches = new CommandBatchQueue();
+        MigrationBatchQueue batches = new MigrationBatchQueue();
         RdbToCommands commands = new RdbToCommands(existingData, now, command -> batches.add(List.of(command), null));
         batches.startProducer(() -> read(commands));
         for (List<CommandBatch> next = batches.take(1_000); next != null; next = batches.take(1_000)) {
             if (!run.apply(next)) {
                 throw new MigrationException("another client has sent IMPORT END");
             }
-            printer.progress("copying: " + ProgressPrinter.count(commands.keys(), "key") + " of "
-                    + ProgressPrinter.count(keys, "key"));
+            printer.progress("copying: " + MigrationProgressPrinter.count(commands.keys(), "key") + " of "
+                    + MigrationProgressPrinter.count(keys, "key"));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.example.clone.migrate.CommandBatchQueue.DatabaseCommand;
-import dev.huck.example.clone.migrate.ImportSession.ExistingDataPolicy;
+import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.example.clone.rdb.RdbStream;
@@ -148,7 +148,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
             words.add(word);
             length += Integer.BYTES + word.length;
         }
-        if (length >= CommandBatchQueue.BATCH_BYTES / 2) {
+        if (length >= MigrationBatchQueue.BATCH_BYTES / 2) {
             flush();
         }
     }

@@ -24,7 +24,7 @@ final class SourceRedis {
          * Whether the position belongs to this server's replication stream, or to its predecessor before a lossless
          * failover or restart. Always true for Redis before 4.0, which reports no replication ID.
          */
-        boolean sharesHistoryWith(ReplicationPosition position) {
+        boolean sharesHistoryWith(RedisReplicationPosition position) {
             return position.replicationId().equals(fields.getOrDefault("master_replid", position.replicationId()))
                     || (position.replicationId().equals(fields.get("master_replid2"))
                             && position.offset() < Long.parseLong(fields.getOrDefault("second_repl_offset", "-1")));

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.rdb;
 
-import dev.huck.example.clone.rdb.LegacyEncodings.Intset;
-import dev.huck.example.clone.rdb.LegacyEncodings.Ziplist;
-import dev.huck.example.clone.rdb.LegacyEncodings.Zipmap;
+import dev.huck.example.clone.rdb.LegacyRdbEncodings.Intset;
+import dev.huck.example.clone.rdb.LegacyRdbEncodings.Ziplist;
+import dev.huck.example.clone.rdb.LegacyRdbEncodings.Zipmap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

@@ -31,10 +31,11 @@ public final class Database {
     /** The databases by number. An element is null if that database was never selected. */
     private final @Nullable DatabaseContents[] all = new DatabaseContents[COUNT];
 
-    private final WatchVersions watchVersions = new WatchVersions();
-    private final AccessTracker accessTracker = new AccessTracker();
+    private final WatchedKeyVersions watchVersions = new WatchedKeyVersions();
+    private final KeyAccessTracker accessTracker = new KeyAccessTracker();
     private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
-    private final MemoryGuard memoryGuard = new MemoryGuard(() -> settings().heapSize(), this::estimatedBytes);
+    private final CommandHeapGuard memoryGuard =
+            new CommandHeapGuard(() -> settings().heapSize(), this::estimatedBytes);
     private final CommandVersionGate versionGate;
     /** Any thread may read the settings. */
     private volatile ReplicatedSettings settings = ReplicatedSettings.DEFAULT;
@@ -223,12 +224,12 @@ public final class Database {
     }
 
     /** Returns the store of collection elements of the selected database. */
-    public CollectionStore elements() {
+    public CollectionElementStore elements() {
         return current.elements;
     }
 
     /** Returns the fields of a key, which must hold the given type, or an empty map if the key does not exist. */
-    public FieldMap fields(ReadContext context, byte[] key, StoredValue.DataType kind) {
+    public CollectionFieldMap fields(ReadContext context, byte[] key, StoredValue.DataType kind) {
         return fields(find(context, key), kind);
     }
 
@@ -236,8 +237,10 @@ public final class Database {
      * Returns the fields of a value, which must have the given type, or an empty map for null. After changing the map,
      * pass it to {@link #store}.
      */
-    public FieldMap fields(@Nullable StoredValue value, StoredValue.DataType kind) {
-        return value == null ? FieldMap.create(current.elements) : FieldMap.of(current.elements, value.content(kind));
+    public CollectionFieldMap fields(@Nullable StoredValue value, StoredValue.DataType kind) {
+        return value == null
+                ? CollectionFieldMap.create(current.elements)
+                : CollectionFieldMap.of(current.elements, value.content(kind));
     }
 
     /**
@@ -246,7 +249,11 @@ public final class Database {
      * @param old the value that {@link #find} returned; null if the key did not exist
      */
     public void store(
-            WriteContext context, byte[] key, @Nullable StoredValue old, StoredValue.DataType kind, FieldMap fields) {
+            WriteContext context,
+            byte[] key,
+            @Nullable StoredValue old,
+            StoredValue.DataType kind,
+            CollectionFieldMap fields) {
         if (fields.size() > 0) {
             store(context, key, old, kind, fields.content());
         } else if (old != null) {
@@ -255,7 +262,7 @@ public final class Database {
     }
 
     /** Replaces any value of a key with a new field map. If the map is empty, the key is deleted. */
-    public void replace(WriteContext context, byte[] key, StoredValue.DataType kind, FieldMap fields) {
+    public void replace(WriteContext context, byte[] key, StoredValue.DataType kind, CollectionFieldMap fields) {
         if (fields.size() > 0) {
             set(context, key, new StoredValue(kind, ExpiryIndex.NONE, fields.content()));
         } else {
@@ -370,7 +377,7 @@ public final class Database {
 
     /** Records a change, for {@code WATCH}, of all keys that enter or leave a database in a flush or swap. */
     private void recordChangeOfAllKeys(WriteContext context, DatabaseContents contents, int database) {
-        if (contents.keys.size() > WatchVersions.BUCKETS && versionGate.isUpgraded(context)) {
+        if (contents.keys.size() > WatchedKeyVersions.BUCKETS && versionGate.isUpgraded(context)) {
             watchVersions.recordChangeOfAllKeys(context);
             return;
         }
@@ -452,7 +459,7 @@ public final class Database {
         return bytes[0];
     }
 
-    public MemoryGuard memoryGuard() {
+    public CommandHeapGuard memoryGuard() {
         return memoryGuard;
     }
 
@@ -469,7 +476,7 @@ public final class Database {
         settings = next;
     }
 
-    public AccessTracker accessTracker() {
+    public KeyAccessTracker accessTracker() {
         return accessTracker;
     }
 
@@ -477,7 +484,7 @@ public final class Database {
      * Returns the last access time and access frequency of an existing key, or null unless the eviction policy is LRU
      * or LFU.
      */
-    public AccessStats.@Nullable AccessRecord accessOf(byte[] key) {
+    public KeyAccessStats.@Nullable AccessRecord accessOf(byte[] key) {
         return settings.policy().tracksAccess ? accessTracker.of(current.accessStats, key) : null;
     }
 
@@ -485,7 +492,7 @@ public final class Database {
      * A point-in-time view of all databases. The caller must release the view.
      *
      * @param databases database 0 and all other non-empty databases, by number
-     * @param trackedSince the time at which access tracking started; see {@link AccessTracker#since}
+     * @param trackedSince the time at which access tracking started; see {@link KeyAccessTracker#since}
      */
     public record CapturedDatabases(
             SortedMap<Integer, DatabaseContents.CapturedContents> databases,

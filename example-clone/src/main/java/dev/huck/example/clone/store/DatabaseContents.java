@@ -14,16 +14,16 @@ public final class DatabaseContents {
 
     public final CopyOnWriteBTree keys = new CopyOnWriteBTree(this::release);
     public final ExpiryIndex deadlines = new ExpiryIndex();
-    final CollectionStore elements;
-    public final AccessStats accessStats = new AccessStats();
+    final CollectionElementStore elements;
+    public final KeyAccessStats accessStats = new KeyAccessStats();
     /**
      * A filter with the hashes of all keys that have held a stream. Without the filter, every {@code SET} would need an
      * extra lookup.
      */
     private final BitSet streams = new BitSet();
 
-    DatabaseContents(MemoryGuard memoryGuard) {
-        elements = new CollectionStore(memoryGuard);
+    DatabaseContents(CommandHeapGuard memoryGuard) {
+        elements = new CollectionElementStore(memoryGuard);
     }
 
     /** Returns the value of a key, even if the key has expired, or null if there is no value. */

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * The content stored at the key of a list: the location of its {@link ListChunk}s and its length.
  *
- * @param id the collection number of the list in the {@link CollectionStore}
+ * @param id the collection number of the list in the {@link CollectionElementStore}
  * @param first the number of the first chunk
  * @param last the number of the last chunk; chunk numbers may have gaps
  * @param size the number of elements in the list

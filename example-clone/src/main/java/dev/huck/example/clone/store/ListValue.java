@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.PrefixRange;
+import dev.huck.example.clone.btree.BTreePrefixView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,8 +13,8 @@ import java.util.function.ObjIntConsumer;
  * numbers, so the caller must store the content again after a change.
  */
 public final class ListValue {
-    private final CollectionStore store;
-    private final PrefixRange chunks;
+    private final CollectionElementStore store;
+    private final BTreePrefixView chunks;
     private final long id;
     /** The lowest and highest chunk numbers. Removing elements may leave gaps between the two. */
     private long first;
@@ -22,7 +22,7 @@ public final class ListValue {
     private long last;
     private long size;
 
-    ListValue(CollectionStore elements, ListHeader head) {
+    ListValue(CollectionElementStore elements, ListHeader head) {
         store = elements;
         id = head.id();
         chunks = elements.region(id, 0);
@@ -31,7 +31,7 @@ public final class ListValue {
         size = head.size();
     }
 
-    public static ListValue create(CollectionStore elements) {
+    public static ListValue create(CollectionElementStore elements) {
         return new ListValue(elements, new ListHeader(elements.create(), 0, 0, 0));
     }
 
@@ -97,7 +97,7 @@ public final class ListValue {
 
     public List<byte[]> elements(IndexRange range) {
         List<byte[]> found = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = store.newCounter();
+        CommandHeapGuard.AllocationCounter allocations = store.newCounter();
         visit(range, element -> found.add(allocations.add(element)));
         return found;
     }

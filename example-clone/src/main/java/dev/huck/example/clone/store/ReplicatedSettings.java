@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param policy decides which keys are evicted at the memory limit
  * @param samples the number of keys that are sampled to choose one key for eviction
  * @param streamBlock the maximum number of entries in one of the {@code StreamTrimBlocks}; 0 for no limit
- * @param heapSize the heap size of a node in bytes, for {@link MemoryGuard}; 0 if unknown
+ * @param heapSize the heap size of a node in bytes, for {@link CommandHeapGuard}; 0 if unknown
  * @param redeliverAfter the milliseconds after which popped elements are pushed back unless the client's node has
  *     confirmed the reply; 0 for never
  */
@@ -64,7 +64,7 @@ public record ReplicatedSettings(
         public final boolean isVolatile = title.startsWith("volatile");
 
         public final boolean isLfu = title.endsWith("lfu");
-        /** Whether the policy is LRU or LFU, and so needs {@link AccessStats}. */
+        /** Whether the policy is LRU or LFU, and so needs {@link KeyAccessStats}. */
         public final boolean tracksAccess = isLfu || title.endsWith("lru");
     }
 

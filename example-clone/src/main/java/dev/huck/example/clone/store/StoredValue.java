@@ -82,7 +82,7 @@ public final class StoredValue {
 
     /**
      * Returns the bytes of the value, which must not be modified. For a collection they are either the packed elements,
-     * with a non-zero first byte, or start with the collection's number in the {@link CollectionStore}.
+     * with a non-zero first byte, or start with the collection's number in the {@link CollectionElementStore}.
      */
     public byte[] content() {
         return content;

@@ -308,7 +308,7 @@ class CopyOnWriteBTreeTest {
         assertPositions(captured, view, 0);
     }
 
-    private static void assertPositions(byte[][] sorted, ReadableTree entries, int any) {
+    private static void assertPositions(byte[][] sorted, ReadableBTree entries, int any) {
         for (int i = 0; i < sorted.length; i++) {
             assertEquals(i, entries.rank(sorted[i]));
         }
@@ -516,7 +516,7 @@ class CopyOnWriteBTreeTest {
     }
 
     private static int leaves(BTreeNode node) {
-        return node instanceof BranchNode branch
+        return node instanceof BTreeBranchNode branch
                 ? Arrays.stream(branch.children)
                         .mapToInt(CopyOnWriteBTreeTest::leaves)
                         .sum()

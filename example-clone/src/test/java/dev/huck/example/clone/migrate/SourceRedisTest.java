@@ -11,8 +11,8 @@ class SourceRedisTest {
     void sourceRestartedFromAnOlderDumpDoesNotCoverLaterOffsets() {
         SourceRedis.ReplicationInfo info = new SourceRedis.ReplicationInfo(
                 Map.of("master_replid", "new", "master_replid2", "old", "second_repl_offset", "101"));
-        assertTrue(info.sharesHistoryWith(new ReplicationPosition("old", 100, 0)));
-        assertFalse(info.sharesHistoryWith(new ReplicationPosition("old", 101, 0)));
-        assertTrue(info.sharesHistoryWith(new ReplicationPosition("new", 500, 0)));
+        assertTrue(info.sharesHistoryWith(new RedisReplicationPosition("old", 100, 0)));
+        assertFalse(info.sharesHistoryWith(new RedisReplicationPosition("old", 101, 0)));
+        assertTrue(info.sharesHistoryWith(new RedisReplicationPosition("new", 500, 0)));
     }
 }

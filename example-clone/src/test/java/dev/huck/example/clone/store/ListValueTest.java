@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests lists that span many chunks. */
 class ListValueTest {
-    private final CollectionStore elements = new CollectionStore();
+    private final CollectionElementStore elements = new CollectionElementStore();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -123,10 +123,11 @@ class ListValueTest {
 
     private static int count(CopyOnWriteBTree.CapturedView chunks, ListValue list) {
         int[] count = {0};
-        CollectionStore.visit(chunks, ListHeader.of(list.content()).id(), (chunkKey, marked, bytes, offset, length) -> {
-            count[0] += ListChunk.size(bytes[offset]);
-            return true;
-        });
+        CollectionElementStore.visit(
+                chunks, ListHeader.of(list.content()).id(), (chunkKey, marked, bytes, offset, length) -> {
+                    count[0] += ListChunk.size(bytes[offset]);
+                    return true;
+                });
         return count[0];
     }
 }

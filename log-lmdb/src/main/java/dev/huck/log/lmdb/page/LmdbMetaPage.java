@@ -18,8 +18,8 @@ record LmdbMetaPage(
         int pageBytes,
         long pages,
         long transaction,
-        BTreeDescriptor freeList,
-        BTreeDescriptor mainDatabase) {
+        LmdbBTreeDescriptor freeList,
+        LmdbBTreeDescriptor mainDatabase) {
     /** The number of meta pages. */
     static final int META_PAGE_COUNT = 2;
 
@@ -30,8 +30,8 @@ record LmdbMetaPage(
     // the first begins with the page size; last page (8), transaction id (8).
     private static final int AT = LmdbPage.HEADER_BYTES;
     private static final int FREE = AT + 24;
-    private static final int NAMES = FREE + BTreeDescriptor.BYTES;
-    private static final int LAST_PAGE = NAMES + BTreeDescriptor.BYTES;
+    private static final int NAMES = FREE + LmdbBTreeDescriptor.BYTES;
+    private static final int LAST_PAGE = NAMES + LmdbBTreeDescriptor.BYTES;
     private static final int BYTES = LAST_PAGE + 16;
 
     // Limits how far the page count may exceed the file's length. Pages that a transaction allocated and freed again
@@ -89,9 +89,9 @@ record LmdbMetaPage(
                 || pageBytes > MAX_PAGE_BYTES) {
             throw new DamagedPageException(number, "does not contain what LMDB writes there");
         }
-        BTreeDescriptor freeList = BTreeDescriptor.read(bytes, FREE);
-        BTreeDescriptor mainDatabase = BTreeDescriptor.read(bytes, NAMES);
-        if (freeList.flags() != BTreeDescriptor.INTEGER_KEYS || mainDatabase.flags() != 0) {
+        LmdbBTreeDescriptor freeList = LmdbBTreeDescriptor.read(bytes, FREE);
+        LmdbBTreeDescriptor mainDatabase = LmdbBTreeDescriptor.read(bytes, NAMES);
+        if (freeList.flags() != LmdbBTreeDescriptor.INTEGER_KEYS || mainDatabase.flags() != 0) {
             throw new DamagedPageException(number, "has the flags of another kind of database");
         }
         long pages = LmdbPage.longAt(bytes, LAST_PAGE) + 1;

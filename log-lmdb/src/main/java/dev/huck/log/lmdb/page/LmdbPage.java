@@ -25,7 +25,7 @@ final class LmdbPage {
 
     /**
      * The flags of a record. The first says that its data is the number of an overflow page, the second that its data
-     * is a {@link BTreeDescriptor}.
+     * is a {@link LmdbBTreeDescriptor}.
      */
     static final int IS_OVERFLOW = 1;
 

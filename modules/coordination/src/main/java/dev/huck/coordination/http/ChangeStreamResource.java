@@ -21,9 +21,9 @@ final class ChangeStreamResource implements Resource {
     private static final String UNAVAILABLE_MESSAGE =
             "this node can't tell what has changed; try again, or on another node";
 
-    private final ChangeBroadcaster changes;
+    private final TreeChangeBroadcaster changes;
 
-    ChangeStreamResource(ChangeBroadcaster changes) {
+    ChangeStreamResource(TreeChangeBroadcaster changes) {
         this.changes = changes;
     }
 
@@ -36,10 +36,11 @@ final class ChangeStreamResource implements Resource {
             return CommandErrorResponses.badRequest("the last event's id is a number");
         }
         // A user who may not read the key may not read its changes.
-        Command newest = ChangeBroadcaster.newest(KeysResource.path(request), KeysResource.isTrue(request, "children"));
+        Command newest = TreeChangeBroadcaster.newest(
+                KeysHttpResource.path(request), KeysHttpResource.isTrue(request, "children"));
         return request.client().send(ReadOptions.at(Consistency.LOW), newest).thenCompose(result -> {
             Answer answer = Answer.of(result);
-            ChangesReply window = ChangesReply.of(answer);
+            TreeChangesReply window = TreeChangesReply.of(answer);
             if (window == null) {
                 return CompletableFuture.completedFuture(
                         answer.outcome() == Answer.Outcome.ANSWERED
@@ -66,8 +67,8 @@ final class ChangeStreamResource implements Resource {
     }
 
     private Response open(Request request, long position) {
-        ChangeSubscriber reader = new ChangeSubscriber(
-                changes, KeysResource.path(request), KeysResource.isTrue(request, "children"), position);
+        TreeChangeSubscriber reader = new TreeChangeSubscriber(
+                changes, KeysHttpResource.path(request), KeysHttpResource.isTrue(request, "children"), position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 
@@ -77,13 +78,13 @@ final class ChangeStreamResource implements Resource {
      */
     private static Response gone(Request request, long last) {
         if (request.header("last-event-id").isPresent()) {
-            return Response.events(new FinalEventSource(stream -> ChangeSubscriber.sendGone(stream, last)))
+            return Response.events(new FinalEventSource(stream -> TreeChangeSubscriber.sendGone(stream, last)))
                     .with(NodeStatusHeaders.headers(request.node()));
         }
         return Response.of(
                         410,
                         "application/json",
-                        JsonCodec.text(Map.of("after", last, "do", ChangeSubscriber.RESYNC_ADVICE)))
+                        JsonCodec.text(Map.of("after", last, "do", TreeChangeSubscriber.RESYNC_ADVICE)))
                 .with(NodeStatusHeaders.headers(request.node()));
     }
 
@@ -93,8 +94,8 @@ final class ChangeStreamResource implements Resource {
      */
     private static Response unavailable(Request request) {
         return request.header("last-event-id").isPresent()
-                ? Response.events(
-                        new FinalEventSource(stream -> ChangeSubscriber.sendUnavailable(stream, UNAVAILABLE_MESSAGE)))
+                ? Response.events(new FinalEventSource(
+                        stream -> TreeChangeSubscriber.sendUnavailable(stream, UNAVAILABLE_MESSAGE)))
                 : Response.text(503, UNAVAILABLE_MESSAGE).with("retry-after", "1");
     }
 

@@ -23,13 +23,14 @@ public final class HttpResources implements ResourceProvider {
         Response description = description();
         Resource openApi = request -> CompletableFuture.completedFuture(description);
         return Map.of(
-                "/api/keys/*", new KeysResource(new ChangeStreamResource(new ChangeBroadcaster(node, scheduler))),
-                "/api/locks/*", new LocksResource(scheduler),
-                "/api/info", new InfoResource(),
+                "/api/keys/*",
+                        new KeysHttpResource(new ChangeStreamResource(new TreeChangeBroadcaster(node, scheduler))),
+                "/api/locks/*", new LocksHttpResource(scheduler),
+                "/api/info", new ClusterInfoHttpResource(),
                 "/api/openapi.json", openApi,
                 "/api/swagger.json", openApi,
                 "/keys/*", new RaftKvKeysResource(),
-                "/cluster/join/", new JoinResource());
+                "/cluster/join/", new ClusterJoinHttpResource());
     }
 
     private static Response description() {

@@ -30,7 +30,7 @@ final class LockEventStream implements StreamSource {
     private static final long MAX_RENEWAL_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** With one tick a second, the client is notified of the loss before the lease can expire. */
-    private static final long GIVE_UP_AFTER_NANOS = TimeUnit.SECONDS.toNanos(LocksResource.TTL_SECONDS - 2);
+    private static final long GIVE_UP_AFTER_NANOS = TimeUnit.SECONDS.toNanos(LocksHttpResource.TTL_SECONDS - 2);
 
     /** The node's shared client, which can renew the session while the connection's client is blocked on the lock. */
     private final Client renewalClient;
@@ -112,7 +112,7 @@ final class LockEventStream implements StreamSource {
     @Override
     public synchronized void opened(Stream opened) {
         stream = opened;
-        opened.closeUnconfirmedAfter(Duration.ofSeconds(LocksResource.TTL_SECONDS));
+        opened.closeUnconfirmedAfter(Duration.ofSeconds(LocksHttpResource.TTL_SECONDS));
         open.add(this);
         handleAcquireAnswer();
     }

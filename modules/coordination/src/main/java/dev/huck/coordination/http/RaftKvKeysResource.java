@@ -53,8 +53,8 @@ final class RaftKvKeysResource implements Resource {
             return CommandErrorResponses.badRequest(
                     "send JSON with a text, such as {\"value\": \"some-value\"}; nothing was changed");
         }
-        WriteParameters given = new WriteParameters(request, JsonCodec.fields(request.body()));
-        WritePrecondition condition = WritePrecondition.of(request, given);
+        HttpWriteParameters given = new HttpWriteParameters(request, JsonCodec.fields(request.body()));
+        HttpWritePrecondition condition = HttpWritePrecondition.of(request, given);
         List<Object> arguments = new ArrayList<>(List.of("put", path, value));
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
         arguments.addAll(condition.arguments());

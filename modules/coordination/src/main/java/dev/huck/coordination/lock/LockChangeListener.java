@@ -8,8 +8,8 @@ interface LockChangeListener {
     void changed(LockClaim claim, long request);
 
     /** Called when an election has a new leader. */
-    void elected(SyncPrimitive primitive);
+    void elected(SynchronizationPrimitive primitive);
 
     /** Called when all parties have left a double barrier. */
-    void left(SyncPrimitive primitive);
+    void left(SynchronizationPrimitive primitive);
 }

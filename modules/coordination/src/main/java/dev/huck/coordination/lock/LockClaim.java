@@ -32,7 +32,7 @@ final class LockClaim {
         }
     }
 
-    final SyncPrimitive primitive;
+    final SynchronizationPrimitive primitive;
     final LockSession session;
     final Holder holder;
     final boolean isShared;
@@ -54,7 +54,12 @@ final class LockClaim {
     long waitDeadline = NEVER;
 
     LockClaim(
-            SyncPrimitive primitive, LockSession session, Holder holder, boolean isShared, int permits, String value) {
+            SynchronizationPrimitive primitive,
+            LockSession session,
+            Holder holder,
+            boolean isShared,
+            int permits,
+            String value) {
         this.primitive = primitive;
         this.session = session;
         this.holder = holder;

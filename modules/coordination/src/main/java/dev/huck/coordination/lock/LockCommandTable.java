@@ -22,20 +22,20 @@ final class LockCommandTable {
     };
 
     private final LockState locks;
-    private final WakeupTopics topics;
-    private final ImplicitSessionAssigner implicitSessions;
-    private final AcquireCommands acquireCommands;
-    private final ClaimCommands claims;
-    private final SessionCommands sessions;
+    private final LockWakeupTopics topics;
+    private final ImplicitLockSessionAssigner implicitSessions;
+    private final LockAcquireCommands acquireCommands;
+    private final LockClaimCommands claims;
+    private final LockSessionCommands sessions;
 
-    LockCommandTable(LockState locks, WakeupTopics topics, ImplicitSessionAssigner implicitSessions) {
+    LockCommandTable(LockState locks, LockWakeupTopics topics, ImplicitLockSessionAssigner implicitSessions) {
         LockReplyFormatter formatter = new LockReplyFormatter(locks);
         this.locks = locks;
         this.topics = topics;
         this.implicitSessions = implicitSessions;
-        this.acquireCommands = new AcquireCommands(locks);
-        this.claims = new ClaimCommands(locks, formatter);
-        this.sessions = new SessionCommands(locks, formatter);
+        this.acquireCommands = new LockAcquireCommands(locks);
+        this.claims = new LockClaimCommands(locks, formatter);
+        this.sessions = new LockSessionCommands(locks, formatter);
     }
 
     void declare(CommandTable.Builder table) {
@@ -43,7 +43,7 @@ final class LockCommandTable {
         table.container("session", "Owners of locks, which lose everything they hold unless they are renewed.");
         table.write("session|open", arity(1, 7), withExpiry(sessions::open), spec -> spec.help(
                         "Opens a session and returns its id.", "[TTL seconds]", "[LABEL text]", "[ID uuid]")
-                .check(SessionCommands::checkOpen));
+                .check(LockSessionCommands::checkOpen));
         UnaryOperator<CommandSpec> ofSession = spec -> spec.check(command -> LockArguments.session(command, 1));
         table.write("session|renew", arity(2), withExpiry(sessions::renew), spec -> ofSession
                 .apply(spec)
@@ -61,55 +61,70 @@ final class LockCommandTable {
                 spec -> spec.help("Shows all sessions."));
 
         table.container("lock", "One holder at a time, or several that share.");
-        acquire(table, PrimitiveKind.LOCK, "lock|acquire", "Waits for a lock, and returns its token.", "[SHARED]");
-        release(table, PrimitiveKind.LOCK, "lock|release", "Releases a lock. Returns 0 if you no longer held it.");
-        declareCommonCommands(table, "lock", PrimitiveKind.LOCK);
+        acquire(
+                table,
+                SynchronizationPrimitiveKind.LOCK,
+                "lock|acquire",
+                "Waits for a lock, and returns its token.",
+                "[SHARED]");
+        release(
+                table,
+                SynchronizationPrimitiveKind.LOCK,
+                "lock|release",
+                "Releases a lock. Returns 0 if you no longer held it.");
+        declareCommonCommands(table, "lock", SynchronizationPrimitiveKind.LOCK);
 
         table.container("election", "One leader at a time, with a value such as its address.");
         acquire(
                 table,
-                PrimitiveKind.ELECTION,
+                SynchronizationPrimitiveKind.ELECTION,
                 "election|campaign",
                 "Waits to be elected, and returns the token.",
                 "value");
         release(
                 table,
-                PrimitiveKind.ELECTION,
+                SynchronizationPrimitiveKind.ELECTION,
                 "election|resign",
                 "Resigns as leader. Returns 0 if you were no longer the leader.");
         read(table, "election|leader", "Returns the leader, or null.", claims::leader);
         await(table, "election|observe", "Waits for a leader with a larger token.", claims::observe);
-        declareCommonCommands(table, "election", PrimitiveKind.ELECTION);
+        declareCommonCommands(table, "election", SynchronizationPrimitiveKind.ELECTION);
 
         table.container("semaphore", "A number of permits, granted in order of arrival.");
         table.write("semaphore|set", arity(3), withExpiry(claims::set), spec -> withPathKey(spec)
                 .help("Creates a semaphore, or changes its size.", "path", "permits")
-                .check(ClaimCommands::checkSize));
+                .check(LockClaimCommands::checkSize));
         table.write("semaphore|delete", arity(2), withExpiry(claims::delete), spec -> withPathKey(spec)
                 .help("Deletes a semaphore that is not in use.", "path"));
-        acquire(table, PrimitiveKind.SEMAPHORE, "semaphore|acquire", "Waits for permits.", "[PERMITS number]");
+        acquire(
+                table,
+                SynchronizationPrimitiveKind.SEMAPHORE,
+                "semaphore|acquire",
+                "Waits for permits.",
+                "[PERMITS number]");
         release(
                 table,
-                PrimitiveKind.SEMAPHORE,
+                SynchronizationPrimitiveKind.SEMAPHORE,
                 "semaphore|release",
                 "Releases permits. Returns 0 if you no longer held them.");
-        declareCommonCommands(table, "semaphore", PrimitiveKind.SEMAPHORE);
+        declareCommonCommands(table, "semaphore", SynchronizationPrimitiveKind.SEMAPHORE);
 
         table.container("barrier", "Holds all parties back until the last one has arrived.");
         acquire(
                 table,
-                PrimitiveKind.BARRIER,
+                SynchronizationPrimitiveKind.BARRIER,
                 "barrier|await",
                 "Waits until this number of parties has arrived.",
                 "parties");
         acquire(
                 table,
-                PrimitiveKind.DOUBLE_BARRIER,
+                SynchronizationPrimitiveKind.DOUBLE_BARRIER,
                 "barrier|enter",
                 "The same, for parties that also leave together.",
                 "parties");
         await(table, "barrier|leave", "Leaves, and waits until all that entered together have left.", claims::leave);
-        declareCommonCommands(table, "barrier", PrimitiveKind.DOUBLE_BARRIER, PrimitiveKind.BARRIER);
+        declareCommonCommands(
+                table, "barrier", SynchronizationPrimitiveKind.DOUBLE_BARRIER, SynchronizationPrimitiveKind.BARRIER);
     }
 
     /** Declares the command's path as its key, so that ACL key patterns apply to it. */
@@ -117,42 +132,47 @@ final class LockCommandTable {
         return spec.keys(2, 2, 1).check(command -> PathArgument.of(command, 1));
     }
 
-    private void acquire(CommandTable.Builder table, PrimitiveKind kind, String name, String summary, String argument) {
+    private void acquire(
+            CommandTable.Builder table,
+            SynchronizationPrimitiveKind kind,
+            String name,
+            String summary,
+            String argument) {
         WriteHandler handler =
-                (context, command, reply) -> acquireCommands.run(AcquireRequest.of(kind, command), context, reply);
+                (context, command, reply) -> acquireCommands.run(LockAcquireRequest.of(kind, command), context, reply);
         String[] syntax = Stream.concat(Stream.of("path", argument), Arrays.stream(OPTIONS))
                 .toArray(String[]::new);
         implicitSessions.add(name, kind);
         table.blocking(
                 name,
-                atLeast(AcquireRequest.fixedArgumentCount(kind)),
+                atLeast(LockAcquireRequest.fixedArgumentCount(kind)),
                 withExpiryUnlessBlocking(
-                        handler, command -> AcquireRequest.of(kind, command).mayBlock()),
-                spec -> withPathKey(spec).help(summary, syntax).check(command -> AcquireRequest.of(kind, command)));
+                        handler, command -> LockAcquireRequest.of(kind, command).mayBlock()),
+                spec -> withPathKey(spec).help(summary, syntax).check(command -> LockAcquireRequest.of(kind, command)));
     }
 
-    private void release(CommandTable.Builder table, PrimitiveKind kind, String name, String summary) {
+    private void release(CommandTable.Builder table, SynchronizationPrimitiveKind kind, String name, String summary) {
         WriteHandler handler = (context, command, reply) -> claims.release(kind, command, reply);
         table.write(name, arity(3, 5), withExpiry(handler), spec -> withPathKey(spec)
                 .help(summary, "path", "token", "[REQUEST number]")
-                .check(ClaimCommands::checkRelease));
+                .check(LockClaimCommands::checkRelease));
     }
 
     private void await(CommandTable.Builder table, String name, String summary, WriteHandler handler) {
         table.blocking(
                 name,
                 arity(3, 5),
-                withExpiryUnlessBlocking(handler, command -> ClaimCommands.timeoutNanos(command) > 0),
+                withExpiryUnlessBlocking(handler, command -> LockClaimCommands.timeoutNanos(command) > 0),
                 spec -> withPathKey(spec)
                         .help(summary, "path", "token", "[WAIT seconds]")
-                        .check(ClaimCommands::checkWait));
+                        .check(LockClaimCommands::checkWait));
     }
 
-    private void declareCommonCommands(CommandTable.Builder table, String name, PrimitiveKind... kinds) {
+    private void declareCommonCommands(CommandTable.Builder table, String name, SynchronizationPrimitiveKind... kinds) {
         WriteHandler renew = (context, command, reply) -> claims.renew(command, reply, kinds);
         table.write(name + "|renew", arity(3), withExpiry(renew), spec -> withPathKey(spec)
                 .help("Renews the session that holds a token, and returns its time to live.", "path", "token")
-                .check(ClaimCommands::checkToken));
+                .check(LockClaimCommands::checkToken));
         read(
                 table,
                 name + "|get",

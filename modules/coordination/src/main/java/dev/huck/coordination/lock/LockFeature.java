@@ -18,9 +18,9 @@ public final class LockFeature implements CoordinatorFeature {
     /** The maximum number of leases that expire in one step, so that other commands are not delayed for long. */
     static final int MAX_EXPIRED_PER_BATCH = 1_000;
 
-    final WakeupTopics topics = new WakeupTopics();
+    final LockWakeupTopics topics = new LockWakeupTopics();
     final LockState locks = new LockState(topics);
-    private final ImplicitSessionAssigner implicitSessions;
+    private final ImplicitLockSessionAssigner implicitSessions;
 
     /** Creates the feature with random ids for implicit sessions. */
     public LockFeature() {
@@ -33,7 +33,7 @@ public final class LockFeature implements CoordinatorFeature {
      * @param ids supplies the ids of implicit sessions; may be called on any thread
      */
     LockFeature(Supplier<UUID> ids) {
-        this.implicitSessions = new ImplicitSessionAssigner(ids);
+        this.implicitSessions = new ImplicitLockSessionAssigner(ids);
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class LockFeature implements CoordinatorFeature {
      * @return false if the lock has been released or lost since
      */
     public boolean holds(String path, long token) {
-        SyncPrimitive primitive = locks.primitives.get(path);
+        SynchronizationPrimitive primitive = locks.primitives.get(path);
         return primitive != null && primitive.granted.containsKey(token);
     }
 

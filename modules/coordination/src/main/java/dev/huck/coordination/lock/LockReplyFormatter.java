@@ -14,11 +14,11 @@ final class LockReplyFormatter {
         this.locks = locks;
     }
 
-    Map<String, Object> primitive(SyncPrimitive primitive) {
+    Map<String, Object> primitive(SynchronizationPrimitive primitive) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("path", primitive.path);
         fields.put("kind", primitive.kind.toString());
-        if (primitive.kind == PrimitiveKind.SEMAPHORE) {
+        if (primitive.kind == SynchronizationPrimitiveKind.SEMAPHORE) {
             fields.put("permits", primitive.capacity);
             fields.put("free", primitive.freePermits());
         } else if (primitive.kind.isBarrier()) {

@@ -34,7 +34,7 @@ final class LockSession {
     /** Sorted independently of the order of arrival, because snapshots do not record that order. */
     final TreeSet<LockClaim> claims = new TreeSet<>(LockClaim.ORDER);
 
-    final FinishedRequests finishedRequests = new FinishedRequests();
+    final FinishedLockRequests finishedRequests = new FinishedLockRequests();
 
     LockSession(UUID id, String label, long ttl, boolean isImplicit) {
         this.id = id;

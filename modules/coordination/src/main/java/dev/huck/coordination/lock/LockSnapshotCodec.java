@@ -44,7 +44,7 @@ final class LockSnapshotCodec {
             session.finishedRequests.write(out);
         }
         out.writeInt(locks.primitives.size());
-        for (SyncPrimitive primitive : locks.primitives.values()) {
+        for (SynchronizationPrimitive primitive : locks.primitives.values()) {
             SnapshotStrings.write(primitive.path, out);
             out.writeByte(primitive.kind.code);
             out.writeInt(primitive.capacity);
@@ -93,8 +93,8 @@ final class LockSnapshotCodec {
             session.finishedRequests.read(in);
         }
         for (int left = in.readInt(); left > 0; left--) {
-            SyncPrimitive primitive =
-                    new SyncPrimitive(SnapshotStrings.read(in), PrimitiveKind.of(in.readByte()), in.readInt());
+            SynchronizationPrimitive primitive = new SynchronizationPrimitive(
+                    SnapshotStrings.read(in), SynchronizationPrimitiveKind.of(in.readByte()), in.readInt());
             primitive.firstTokenOfRound = in.readLong();
             locks.primitives.put(primitive.path, primitive);
             readAll(in, primitive, locks);
@@ -106,7 +106,7 @@ final class LockSnapshotCodec {
         return new UUID(in.readLong(), in.readLong());
     }
 
-    private static void readAll(DataInput in, SyncPrimitive primitive, LockState locks) throws IOException {
+    private static void readAll(DataInput in, SynchronizationPrimitive primitive, LockState locks) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
             LockSession session = locks.sessions.find(readId(in));
             if (session == null) {

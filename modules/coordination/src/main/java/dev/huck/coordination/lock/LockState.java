@@ -31,9 +31,9 @@ final class LockState {
      */
     private static final long PROBE_INTERVAL_NANOS = 5_000_000_000L;
 
-    final LeaseClock clock = new LeaseClock();
+    final LockLeaseClock clock = new LockLeaseClock();
     final LockSessionIndex sessions = new LockSessionIndex();
-    final TreeMap<String, SyncPrimitive> primitives = new TreeMap<>();
+    final TreeMap<String, SynchronizationPrimitive> primitives = new TreeMap<>();
     private final TreeSet<LockClaim> claimsWithTimeout = new TreeSet<>(LockClaim.BY_WAIT_DEADLINE);
     private final LockChangeListener listener;
     long lastToken;
@@ -135,7 +135,7 @@ final class LockState {
 
     /** Appends a claim to its queue, and grants it at once if possible. */
     void add(LockClaim claim, long request) {
-        SyncPrimitive primitive = claim.primitive;
+        SynchronizationPrimitive primitive = claim.primitive;
         primitives.putIfAbsent(primitive.path, primitive);
         claim.requests.add(request);
         claim.session.claims.add(claim);
@@ -165,7 +165,7 @@ final class LockState {
         if (request == null) {
             giveUp(claim);
         } else if (claim.requests.remove(request)) {
-            recordFinished(claim, request, FinishedRequests.FINISHED);
+            recordFinished(claim, request, FinishedLockRequests.FINISHED);
             giveUpUnlessWanted(claim);
         } else {
             return false;
@@ -197,7 +197,7 @@ final class LockState {
      * Changes the number of permits of a semaphore. Waiting claims for more permits than that are dropped, because they
      * would wait forever and block the claims behind them.
      */
-    void resize(SyncPrimitive semaphore, int permits) {
+    void resize(SynchronizationPrimitive semaphore, int permits) {
         semaphore.capacity = permits;
         semaphore.queue.stream()
                 .filter(claim -> claim.permits > permits)
@@ -207,18 +207,22 @@ final class LockState {
     }
 
     private void drop(LockClaim claim) {
-        SyncPrimitive primitive = claim.primitive;
+        SynchronizationPrimitive primitive = claim.primitive;
         claimsWithTimeout.remove(claim);
         primitive.remove(claim);
         claim.session.claims.remove(claim);
         claims--;
         for (long request : claim.requests) {
             recordFinished(
-                    claim, request, primitive.kind == PrimitiveKind.BARRIER ? claim.token : FinishedRequests.FINISHED);
+                    claim,
+                    request,
+                    primitive.kind == SynchronizationPrimitiveKind.BARRIER
+                            ? claim.token
+                            : FinishedLockRequests.FINISHED);
         }
         if (!claim.isGranted()) {
             notifyChanged(claim);
-        } else if (primitive.kind == PrimitiveKind.DOUBLE_BARRIER && primitive.granted.isEmpty()) {
+        } else if (primitive.kind == SynchronizationPrimitiveKind.DOUBLE_BARRIER && primitive.granted.isEmpty()) {
             listener.left(primitive);
         }
     }
@@ -232,24 +236,24 @@ final class LockState {
     }
 
     /** Grants the claims at the head of the queue for as long as they fit. */
-    void grantWaiting(SyncPrimitive primitive) {
+    void grantWaiting(SynchronizationPrimitive primitive) {
         for (LockClaim next = primitive.nextGrantable(); next != null; next = primitive.nextGrantable()) {
             grant(next);
         }
         if (primitive.isBarrierReady()) {
             open(primitive);
         }
-        if (primitive.isIdle() && primitive.kind != PrimitiveKind.SEMAPHORE) {
+        if (primitive.isIdle() && primitive.kind != SynchronizationPrimitiveKind.SEMAPHORE) {
             primitives.remove(primitive.path, primitive);
         }
     }
 
     /** Admits exactly as many parties as were awaited; later ones wait for the next round. */
-    private void open(SyncPrimitive barrier) {
+    private void open(SynchronizationPrimitive barrier) {
         List<LockClaim> first = barrier.queue.stream().limit(barrier.capacity).toList();
         barrier.firstTokenOfRound = lastToken + 1;
         first.forEach(this::grant);
-        if (barrier.kind == PrimitiveKind.BARRIER) {
+        if (barrier.kind == SynchronizationPrimitiveKind.BARRIER) {
             first.forEach(this::drop);
         }
     }
@@ -263,7 +267,7 @@ final class LockState {
         } else {
             notifyChanged(claim);
         }
-        if (claim.primitive.kind == PrimitiveKind.ELECTION) {
+        if (claim.primitive.kind == SynchronizationPrimitiveKind.ELECTION) {
             listener.elected(claim.primitive);
         }
     }
@@ -292,8 +296,8 @@ final class LockState {
     }
 
     /** Returns the primitives whose path has the given prefix. */
-    Collection<SyncPrimitive> withPrefix(String prefix) {
-        SortedMap<String, SyncPrimitive> from = primitives.tailMap(prefix);
+    Collection<SynchronizationPrimitive> withPrefix(String prefix) {
+        SortedMap<String, SynchronizationPrimitive> from = primitives.tailMap(prefix);
         return Collections.unmodifiableCollection(
                 from.headMap(prefix + Character.MAX_VALUE).values());
     }

@@ -1,7 +1,7 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.coordination.tree.state.NodeContent;
-import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.StoredTreeItem;
+import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -24,7 +24,7 @@ final class PutOptions {
 
     private final Command command;
     private int end;
-    private String type = NodeContent.Blob.TEXT;
+    private String type = TreeNodeContent.Blob.TEXT;
     private long ttl;
     private @Nullable ItemCondition condition;
 
@@ -32,7 +32,7 @@ final class PutOptions {
     private interface ItemCondition {
         /** Returns why the condition is not met; null if it is met. */
         @Nullable
-        String failure(@Nullable StoredItem item);
+        String failure(@Nullable StoredTreeItem item);
     }
 
     private PutOptions(Command command, int from, Set<String> allowed) {
@@ -105,7 +105,7 @@ final class PutOptions {
             end += 2;
             return item -> item == null
                     ? "does not exist"
-                    : item.content() instanceof NodeContent.Blob blob && Arrays.equals(blob.bytes(), value)
+                    : item.content() instanceof TreeNodeContent.Blob blob && Arrays.equals(blob.bytes(), value)
                             ? null
                             : "has another value, with index " + item.updated();
         }
@@ -122,9 +122,9 @@ final class PutOptions {
         return type;
     }
 
-    /** Returns the expiry time of the item, in the form of {@link StoredItem#deadline}. */
+    /** Returns the expiry time of the item, in the form of {@link StoredTreeItem#deadline}. */
     long deadline(long now) {
-        return ttl == 0 ? StoredItem.NO_DEADLINE : now + ttl * StoredItem.SECOND;
+        return ttl == 0 ? StoredTreeItem.NO_DEADLINE : now + ttl * StoredTreeItem.SECOND;
     }
 
     boolean isConditional() {
@@ -132,7 +132,7 @@ final class PutOptions {
     }
 
     /** Throws {@code CONFLICT} unless the condition is met. */
-    void check(TreePath path, @Nullable StoredItem item) {
+    void check(TreePath path, @Nullable StoredTreeItem item) {
         String failure = condition == null ? null : condition.failure(item);
         if (failure != null) {
             throw new CommandException("CONFLICT " + path + " " + failure);

@@ -1,7 +1,7 @@
 package dev.huck.coordination.tree;
 
 import dev.huck.coordination.feature.CoordinatorFeature;
-import dev.huck.coordination.tree.state.ChangeEvent;
+import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeSnapshotCodec;
 import dev.huck.coordination.tree.state.TreeState;
 import dev.huck.coordination.tree.state.TreeStore;
@@ -27,10 +27,10 @@ public final class TreeFeature implements CoordinatorFeature {
     private final TreeStore tree = new TreeStore();
     private final List<TreeWriteOperation> operations = Stream.of(
                     TreeNodeCommands.operations(),
-                    BlobCommands.operations(),
-                    QueueCommands.operations(),
-                    SetCommands.operations(),
-                    KeyCommands.operations())
+                    TreeBlobCommands.operations(),
+                    TreeQueueCommands.operations(),
+                    TreeSetNodeCommands.operations(),
+                    TreeKeyCommands.operations())
             .flatMap(List::stream)
             .toList();
     private final CasCommand cas;
@@ -53,13 +53,13 @@ public final class TreeFeature implements CoordinatorFeature {
     public void declare(CommandTable.Builder table) {
         table.group("tree");
         new TreeNodeCommands(tree).declare(table);
-        BlobCommands.declare(table, tree);
-        QueueCommands.declare(table, tree);
-        SetCommands.declare(table, tree);
-        new KeyCommands(tree).declare(table);
+        TreeBlobCommands.declare(table, tree);
+        TreeQueueCommands.declare(table, tree);
+        TreeSetNodeCommands.declare(table, tree);
+        new TreeKeyCommands(tree).declare(table);
         operations.forEach(operation -> operation.declare(table, tree));
         cas.declare(table);
-        new ChangesCommand(tree).declare(table);
+        new TreeChangesCommand(tree).declare(table);
         NamespaceCommands.declare(table);
     }
 
@@ -78,8 +78,8 @@ public final class TreeFeature implements CoordinatorFeature {
         };
         switch (command.name()) {
             case CasCommand.NAME -> cas.forEachNestedCommand(command, require);
-            case ChangesCommand.NAME -> {
-                if (ChangeFilter.ofChanges(command).isAll()) {
+            case TreeChangesCommand.NAME -> {
+                if (TreeChangeFilter.ofChanges(command).isAll()) {
                     require.accept(READ_ROOT);
                 }
             }
@@ -97,7 +97,7 @@ public final class TreeFeature implements CoordinatorFeature {
     @Override
     public Snapshot snapshot() {
         TreeState state = tree.state();
-        List<ChangeEvent> events = List.copyOf(tree.history().events());
+        List<TreeChangeEvent> events = List.copyOf(tree.history().events());
         return out -> TreeSnapshotCodec.write(state, events, out);
     }
 

@@ -2,9 +2,9 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.coordination.tree.state.NodeContent;
-import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.StoredTreeItem;
 import dev.huck.coordination.tree.state.TreeNode;
+import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
@@ -59,11 +59,11 @@ final class TreeNodeCommands {
                         "Deletes a node and all below it."));
     }
 
-    private static NodeContent empty(String kind) {
+    private static TreeNodeContent empty(String kind) {
         return switch (kind.toLowerCase(Locale.ROOT)) {
-            case "blob" -> NodeContent.Blob.EMPTY;
-            case "set" -> NodeContent.ValueSet.EMPTY;
-            case "queue" -> NodeContent.ValueQueue.EMPTY;
+            case "blob" -> TreeNodeContent.Blob.EMPTY;
+            case "set" -> TreeNodeContent.ValueSet.EMPTY;
+            case "queue" -> TreeNodeContent.ValueQueue.EMPTY;
             default ->
                 throw new CommandException("ERR a node is a blob, a queue or a set, not a " + kind
                         + "; directories are created automatically");
@@ -72,7 +72,7 @@ final class TreeNodeCommands {
 
     private static void create(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        StoredItem there = draft.item(path);
+        StoredTreeItem there = draft.item(path);
         if (there != null) {
             throw new CommandException(
                     "CONFLICT " + path + " exists: a " + there.content().kind());

@@ -1,9 +1,9 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.coordination.tree.state.ChangeEvent;
-import dev.huck.coordination.tree.state.NodeContent;
-import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.StoredTreeItem;
+import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeNode;
+import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.raft.api.ReadContext;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ final class TreeReplyMaps {
     /** Converts an existing node into a map. */
     static Map<String, @Nullable Object> of(TreeNode node, String path, ReadContext context) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        StoredItem item = node.item(context);
+        StoredTreeItem item = node.item(context);
         if (item == null) {
             all.put("value", null);
             all.put("kind", "directory");
@@ -30,13 +30,13 @@ final class TreeReplyMaps {
         return all;
     }
 
-    static Map<String, @Nullable Object> of(ChangeEvent event) {
+    static Map<String, @Nullable Object> of(TreeChangeEvent event) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         all.put("id", event.id());
         all.put("event", event.name());
         all.put("key", event.path());
-        StoredItem before = event.before();
-        StoredItem after = event.after();
+        StoredTreeItem before = event.before();
+        StoredTreeItem after = event.after();
         if (after != null) {
             putItem(all, after);
         } else if (before != null) {
@@ -45,7 +45,7 @@ final class TreeReplyMaps {
         }
         putTtl(all, event.ttl());
         all.put("parent", TreePath.parent(event.path()));
-        if (before != null && before.content() instanceof NodeContent.Blob blob) {
+        if (before != null && before.content() instanceof TreeNodeContent.Blob blob) {
             all.put("previous", blob.bytes());
             all.put("previoustype", blob.type());
         }
@@ -56,9 +56,9 @@ final class TreeReplyMaps {
         return all;
     }
 
-    private static void putItem(Map<String, @Nullable Object> all, StoredItem item) {
+    private static void putItem(Map<String, @Nullable Object> all, StoredTreeItem item) {
         all.put("value", value(item));
-        if (item.content() instanceof NodeContent.Blob blob) {
+        if (item.content() instanceof TreeNodeContent.Blob blob) {
             all.put("type", blob.type());
         }
         all.put("kind", item.content().kind());
@@ -66,12 +66,12 @@ final class TreeReplyMaps {
         all.put("updated", item.updated());
     }
 
-    private static byte @Nullable [] value(StoredItem item) {
-        return item.content() instanceof NodeContent.Blob blob ? blob.bytes() : null;
+    private static byte @Nullable [] value(StoredTreeItem item) {
+        return item.content() instanceof TreeNodeContent.Blob blob ? blob.bytes() : null;
     }
 
     private static void putTtl(Map<String, @Nullable Object> all, long ttl) {
-        if (ttl != StoredItem.NO_TTL) {
+        if (ttl != StoredTreeItem.NO_TTL) {
             all.put("ttl", ttl);
         }
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the lock's event stream with a manual clock and with renewal replies that the test controls. */
 class LockEventStreamTest {
-    private static final Result RENEWED = new Result.Int(LocksResource.TTL_SECONDS);
+    private static final Result RENEWED = new Result.Int(LocksHttpResource.TTL_SECONDS);
     private static final Result NO_LEADER = new Result.Error("CLUSTERDOWN no leader");
 
     private final Queue<CompletableFuture<Result>> renewals = new ArrayDeque<>();

@@ -56,7 +56,6 @@ final class FakeLockEngine {
     LockFeature feature;
     private CommandTable table;
     private long nanos = 1_700_000_000L * SECOND;
-    private double passed;
     private long index;
     private final List<PendingCommand> waiting = new ArrayList<>();
 
@@ -146,7 +145,6 @@ final class FakeLockEngine {
 
     /** Advances the time, and runs the ticks that the leader would write to the log. */
     void advanceSeconds(double seconds) {
-        passed += seconds;
         long end = nanos + (long) (seconds * SECOND);
         for (long due = due(); due <= end; due = due()) {
             nanos = Math.max(nanos + 1, due);
@@ -178,7 +176,6 @@ final class FakeLockEngine {
     /** Advances the time without ticks, as when the cluster has no leader. */
     void advanceWithoutLeader(double seconds) {
         jumpClock(seconds);
-        passed += seconds;
     }
 
     /** Simulates a leader change: blocked commands fail, and their clients must retry. */

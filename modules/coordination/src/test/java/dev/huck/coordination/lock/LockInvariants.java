@@ -23,7 +23,7 @@ final class LockInvariants {
         Set<Long> tokens = new HashSet<>();
         Map<String, Long> still = new HashMap<>();
         long claims = 0;
-        for (SyncPrimitive primitive : locks.primitives.values()) {
+        for (SynchronizationPrimitive primitive : locks.primitives.values()) {
             checkHolders(primitive);
             for (LockClaim claim : primitive.granted.values()) {
                 require(tokens.add(claim.token), "token %s was given twice", claim.token);
@@ -47,7 +47,7 @@ final class LockInvariants {
         lastToken = locks.lastToken;
     }
 
-    private static void checkHolders(SyncPrimitive primitive) {
+    private static void checkHolders(SynchronizationPrimitive primitive) {
         int permits = primitive.granted.values().stream()
                 .mapToInt(claim -> claim.permits)
                 .sum();
@@ -86,9 +86,11 @@ final class LockInvariants {
     }
 
     /** A resource that refuses older tokens must never refuse the current holder of the lock. */
-    private void checkTokenOrder(SyncPrimitive primitive) {
+    private void checkTokenOrder(SynchronizationPrimitive primitive) {
         for (LockClaim holder : primitive.granted.values()) {
-            if (holder.isShared || (primitive.kind != PrimitiveKind.LOCK && primitive.kind != PrimitiveKind.ELECTION)) {
+            if (holder.isShared
+                    || (primitive.kind != SynchronizationPrimitiveKind.LOCK
+                            && primitive.kind != SynchronizationPrimitiveKind.ELECTION)) {
                 return;
             }
             long token = holder.token;
@@ -98,7 +100,7 @@ final class LockInvariants {
     }
 
     /** Checks that every holder arrived before all claims that are still waiting. */
-    private void checkArrivalOrder(SyncPrimitive primitive, Map<String, Long> still) {
+    private void checkArrivalOrder(SynchronizationPrimitive primitive, Map<String, Long> still) {
         long last = 0;
         for (LockClaim claim : primitive.granted.values()) {
             last = Math.max(last, arrival(claim, still));

@@ -2,8 +2,8 @@ package dev.huck.coordination.tree;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.tree.state.NodeContent;
-import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.StoredTreeItem;
+import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
@@ -36,7 +36,11 @@ class TreeMemoryTest {
             TreeTransaction draft = new TreeTransaction(tree.state(), START);
             byte[] value = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
             TreePath path = TreePath.of("/services/" + i / 1_000 + "/instance-" + i % 1_000);
-            draft.put(path, new NodeContent.Blob(value, NodeContent.Blob.TEXT), StoredItem.NO_DEADLINE, false);
+            draft.put(
+                    path,
+                    new TreeNodeContent.Blob(value, TreeNodeContent.Blob.TEXT),
+                    StoredTreeItem.NO_DEADLINE,
+                    false);
             tree.restore(draft.state(), List.of());
         }
         long bytes = (used() - before) / NODES;

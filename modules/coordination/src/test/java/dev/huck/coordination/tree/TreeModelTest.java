@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.huck.coordination.tree.state.ChangeEvent;
-import dev.huck.coordination.tree.state.NodeContent;
-import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.StoredTreeItem;
+import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeNode;
+import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeSnapshotCodec;
 import dev.huck.coordination.tree.state.TreeStore;
@@ -80,13 +80,13 @@ class TreeModelTest {
     private void put(TreePath path, int number, Random random) {
         String kind = List.of("blob", "blob", "set", "queue").get(random.nextInt(4));
         byte[] bytes = Integer.toString(number).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        NodeContent content =
+        TreeNodeContent content =
                 switch (kind) {
-                    case "blob" -> new NodeContent.Blob(bytes, NodeContent.Blob.TEXT);
-                    case "set" -> NodeContent.ValueSet.EMPTY.plus(bytes);
-                    default -> NodeContent.ValueQueue.EMPTY.plus(bytes);
+                    case "blob" -> new TreeNodeContent.Blob(bytes, TreeNodeContent.Blob.TEXT);
+                    case "set" -> TreeNodeContent.ValueSet.EMPTY.plus(bytes);
+                    default -> TreeNodeContent.ValueQueue.EMPTY.plus(bytes);
                 };
-        long deadline = random.nextInt(3) == 0 ? now + 1 + random.nextInt(20) : StoredItem.NO_DEADLINE;
+        long deadline = random.nextInt(3) == 0 ? now + 1 + random.nextInt(20) : StoredTreeItem.NO_DEADLINE;
         model.values().removeIf(value -> value.deadline() <= now);
         boolean fits = model.entrySet().stream().allMatch(entry -> {
             TreePath other = TreePath.of(entry.getKey());
@@ -123,7 +123,7 @@ class TreeModelTest {
         }
         edit.accept(draft);
         long before = tree.state().newest();
-        for (ChangeEvent event : draft.events()) {
+        for (TreeChangeEvent event : draft.events()) {
             assertEquals(++before, event.id());
         }
         tree.restore(draft.state(), draft.events());
@@ -141,7 +141,7 @@ class TreeModelTest {
      */
     private String collect(String path, TreeNode node, ReadContext context, Map<String, Value> found) {
         StringBuilder all = new StringBuilder();
-        StoredItem item = node.item();
+        StoredTreeItem item = node.item();
         if (item != null) {
             Value value = new Value(item.content().kind(), number(item.content()), item.deadline());
             all.append(value);
@@ -158,12 +158,12 @@ class TreeModelTest {
         return all.toString();
     }
 
-    private static int number(NodeContent content) {
-        byte[] bytes = content instanceof NodeContent.Blob blob
+    private static int number(TreeNodeContent content) {
+        byte[] bytes = content instanceof TreeNodeContent.Blob blob
                 ? blob.bytes()
-                : content instanceof NodeContent.ValueSet set
+                : content instanceof TreeNodeContent.ValueSet set
                         ? set.values().first()
-                        : ((NodeContent.ValueQueue) content).values().get(0);
+                        : ((TreeNodeContent.ValueQueue) content).values().get(0);
         return Integer.parseInt(new String(bytes, java.nio.charset.StandardCharsets.UTF_8));
     }
 

@@ -80,7 +80,7 @@ final class NodeIdentityFile {
             // refused its id or address.
         }
         RatisMemberId name = RatisMemberId.parse(lines.get(1));
-        UnsupportedFeatures.refuse(
+        RatisUnsupportedFeatures.refuse(
                 !name.address().equals(newIdentity.address()),
                 "another address; start it at " + name.address() + ", or join with an empty directory");
         return new NodeIdentityFile(

@@ -4,14 +4,14 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.node.SnapshotScheduler;
 
 /**
- * The components that {@link RatisReplicator} and {@link RatisCluster} receive after their construction, because the state
+ * The components that {@link RatisReplicator} and {@link RatisClusterAdmin} receive after their construction, because the state
  * machine is created from those two objects.
  */
 record RatisComponents(
         ReplicatedMachine machine,
         RatisServer ratis,
-        RatisStateMachine applier,
+        RatisStateMachineAdapter applier,
         RatisMembershipChanger changes,
         SnapshotScheduler snapshots,
-        AgreedConfiguration agreed,
-        InvitationHandler founder) {}
+        RatisAgreedConfiguration agreed,
+        ClusterInvitationHandler founder) {}

@@ -183,7 +183,7 @@ final class RatisMembershipChanger {
     CompletionStage<Void> change(MembershipChange change) {
         return runAsync(() -> {
             if (change.basis().isPresent()) {
-                throw UnsupportedFeatures.command("RAFT IF");
+                throw RatisUnsupportedFeatures.command("RAFT IF");
             }
             RaftGroup group = group();
             Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
@@ -209,8 +209,9 @@ final class RatisMembershipChanger {
             case REMOVE -> members.remove(requireMember(name, members));
             case PROMOTE -> members.put(requireMember(name, members), false);
             case DEMOTE ->
-                throw UnsupportedFeatures.command("RAFT DEMOTE; remove the member, and let it join with --learner");
-            case MOVE -> throw UnsupportedFeatures.command("RAFT MOVE");
+                throw RatisUnsupportedFeatures.command(
+                        "RAFT DEMOTE; remove the member, and let it join with --learner");
+            case MOVE -> throw RatisUnsupportedFeatures.command("RAFT MOVE");
         }
     }
 
@@ -223,8 +224,8 @@ final class RatisMembershipChanger {
         if (HostPort.parse(address).filter(HostPort::isComplete).isEmpty()) {
             throw new HuckException.Rejected("ERR invalid address '" + address + "': expected host:port");
         }
-        InvitationHandler.Invitation invitation =
-                new InvitationHandler.Invitation(group.getGroupId().getUuid(), origin(learner));
+        ClusterInvitationHandler.Invitation invitation =
+                new ClusterInvitationHandler.Invitation(group.getGroupId().getUuid(), origin(learner));
         try {
             return retryUntilJoinTimeout(() -> {
                 GroupInfoReply remoteInfo = ratis.describe(address);
@@ -242,7 +243,7 @@ final class RatisMembershipChanger {
                     throw new HuckException.Rejected(refusal);
                 }
                 if (learner && remoteInfo.getRoleInfoProto().getRole() != RaftPeerRole.LISTENER) {
-                    throw UnsupportedFeatures.command(
+                    throw RatisUnsupportedFeatures.command(
                             "a learner that was to be a voter; start it with an empty directory");
                 }
                 return name;
@@ -321,7 +322,8 @@ final class RatisMembershipChanger {
             return client.admin().setConfiguration(change);
         } catch (SetConfigurationException e) {
             if (String.valueOf(e.getMessage()).contains("changes a majority")) {
-                throw UnsupportedFeatures.command("a change after which half of the voters are new; add one at a time");
+                throw RatisUnsupportedFeatures.command(
+                        "a change after which half of the voters are new; add one at a time");
             }
             throw e;
         }

@@ -6,11 +6,11 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.NoOpDigestChannel;
+import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.node.AbstractNode;
-import dev.huck.raft.core.node.ClientService;
+import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.node.SnapshotScheduler;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.IoErrors;
@@ -41,19 +41,19 @@ final class RatisNode extends AbstractNode {
     private final Options options;
     private final NodeIdentityFile folder;
     private final ProcessResources host;
-    private final ClientService clients;
+    private final ClientServingComponents clients;
     private final RatisReplicator replication;
-    private final RatisCluster members;
+    private final RatisClusterAdmin members;
     private final RatisMembershipChanger changes;
     private final RatisServer ratis;
     private final ReplicatedMachine machine;
-    private final InvitationHandler founder;
+    private final ClusterInvitationHandler founder;
     private final AtomicBoolean closing = new AtomicBoolean();
     /** Whether this node was the most recent leader. Used only by {@link #onLeaderElected}. */
     private boolean wasLeader;
 
     static RatisNode open(Options options, Supplier<? extends Machine> machines) {
-        UnsupportedFeatures.refuse(options);
+        RatisUnsupportedFeatures.refuse(options);
         Path data = NodeIdentityFile.dataDirectory(options.directory());
         Options inside = options.toBuilder()
                 .directory(data)
@@ -104,24 +104,24 @@ final class RatisNode extends AbstractNode {
             folder.setCluster(UUID.randomUUID(), NodeIdentityFile.JoinMode.CREATED);
         }
         this.host = ProcessResources.of(environment, options, transport);
-        this.clients = new ClientService(host, machines, snapshots, this::shutdown);
+        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
-        this.members = new RatisCluster(host, folder, snapshots);
+        this.members = new RatisClusterAdmin(host, folder, snapshots);
         this.machine = clients.open(
-                replication, members, new NoOpDigestChannel(folder.name().store()));
+                replication, members, new NoOpStateDigestChannel(folder.name().store()));
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        RatisStateMachine applier = new RatisStateMachine(environment, snapshots, links, replication);
+        RatisStateMachineAdapter applier = new RatisStateMachineAdapter(environment, snapshots, links, replication);
         applier.setMachine(machine);
         this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier);
         this.changes = new RatisMembershipChanger(environment.newThread("members"), options, folder, ratis);
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
-        AgreedConfiguration agreed = new AgreedConfiguration(
+        RatisAgreedConfiguration agreed = new RatisAgreedConfiguration(
                 options,
                 folder.name().store(),
                 machine.versions(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
         SnapshotScheduler plan = new SnapshotScheduler(options.snapshotEveryBytes(), machine);
-        this.founder = new InvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
+        this.founder = new ClusterInvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
         RatisComponents parts = new RatisComponents(machine, ratis, applier, changes, plan, agreed, founder);
         replication.wire(
                 parts, RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null));
@@ -144,7 +144,9 @@ final class RatisNode extends AbstractNode {
         host.transport().start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
         EventThread stage = host.environment().newThread("absences");
-        stage.execute(new PeerMonitor(stage, ratis, clients::client, replication::writeEmptyEntry)::checkPeriodically);
+        stage.execute(
+                new RatisFollowerMonitor(stage, ratis, clients::client, replication::writeEmptyEntry)
+                        ::checkPeriodically);
         if (options.join().isPresent()) {
             changes.join(this::fail);
         }
@@ -169,7 +171,7 @@ final class RatisNode extends AbstractNode {
     }
 
     @Override
-    protected ClientService clients() {
+    protected ClientServingComponents clients() {
         return clients;
     }
 

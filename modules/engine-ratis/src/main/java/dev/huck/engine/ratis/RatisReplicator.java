@@ -9,8 +9,8 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -27,19 +27,19 @@ import org.slf4j.LoggerFactory;
  * Implements the {@code Replicator} interface with Ratis. Proposals and reads are batched on this class's own
  * event-loop thread.
  */
-final class RatisReplicator implements Replicator, RatisStateMachine.LogListener {
+final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogListener {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final int MAX_TASKS_PER_BATCH = 4096;
     private static final long CONFIGURATION_RETRY_NANOS = 50_000_000L;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Options options;
     private final EventThread thread;
     private final BatchingQueue<Runnable> inbox;
     private final Consumer<Throwable> failed;
     private final Consumer<String> elected;
     private @Nullable RatisComponents parts;
-    private @Nullable WriteProposer proposals;
+    private @Nullable RatisWriteProposer proposals;
     private @Nullable ReadIndexBatcher reads;
     /** The first command of a cluster that was restored from a backup; null if there is none. */
     private @Nullable Command afterBackup;
@@ -54,7 +54,8 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
      * @param failed receives the error that stops the node; may be called on any thread
      * @param elected receives the address of each new leader, on the event-loop thread
      */
-    RatisReplicator(Environment environment, Options options, Consumer<Throwable> failed, Consumer<String> elected) {
+    RatisReplicator(
+            NodeEnvironment environment, Options options, Consumer<Throwable> failed, Consumer<String> elected) {
         this.elected = elected;
         this.environment = environment;
         this.options = options;
@@ -69,7 +70,7 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
         long answer = options.electionTimeoutMax().toNanos();
         parts = all;
         afterBackup = first;
-        proposals = new WriteProposer(environment, thread, inbox::post, all.ratis(), all.machine(), request);
+        proposals = new RatisWriteProposer(environment, thread, inbox::post, all.ratis(), all.machine(), request);
         reads = new ReadIndexBatcher(environment, thread, inbox::post, all.ratis(), all.machine(), request, answer);
     }
 
@@ -163,7 +164,7 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
     public void machineDistrusted() {}
 
     @Override
-    public void machineRestarted(long appliedIndex, long told) {
+    public void machineRestarted(long appliedIndex, long restoreIndex) {
         inbox.post(() -> {
             try {
                 RaftLog log =
@@ -188,7 +189,7 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
     // ---- events of the log
 
     @Override
-    public ClientRequest @Nullable [] committed(LogEntry entry, @Nullable ProposalEnvelope proposed) {
+    public ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed) {
         requireWired(parts).founder().committed(entry);
         ClientRequest[] requests = requireWired(proposals).committed(entry.term(), proposed);
         if (entry.term() != lastTerm) {
@@ -219,7 +220,7 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
     /** On the leader, writes a configuration entry if the members or settings differ from those in the log. */
     private void writeConfigurationIfChanged() {
         RatisServer server = requireWired(parts).ratis();
-        AgreedConfiguration agreed = requireWired(parts).agreed();
+        RatisAgreedConfiguration agreed = requireWired(parts).agreed();
         RaftConfiguration members = server.queryDivision(Division::getRaftConf).orElse(null);
         if (members == null || !server.isLeaderReady()) {
             // This node may be a new leader that is not ready yet; then try again later.
@@ -251,7 +252,7 @@ final class RatisReplicator implements Replicator, RatisStateMachine.LogListener
     }
 
     @Override
-    public String invited(InvitationHandler.Invitation invitation) {
+    public String invited(ClusterInvitationHandler.Invitation invitation) {
         return requireWired(parts)
                 .founder()
                 .invited(invitation, isLeader(), requireWired(parts).ratis().memberCount());

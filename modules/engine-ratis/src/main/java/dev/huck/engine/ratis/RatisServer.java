@@ -233,7 +233,7 @@ final class RatisServer implements AutoCloseable {
      * @param number the call id; retries with the same leader reuse it, so that the leader appends the entry only once
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
-    CompletableFuture<RaftClientReply> write(long number, ProposalEnvelope entry) {
+    CompletableFuture<RaftClientReply> write(long number, RatisProposalEnvelope entry) {
         Division division = division().orElse(null);
         RaftPeerId leader = leader();
         if (division == null || leader == null) {
@@ -313,9 +313,10 @@ final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Sends an invitation to a node of another cluster, and returns the result of {@link InvitationHandler#invited} on that node.
+     * Sends an invitation to a node of another cluster, and returns the result of {@link ClusterInvitationHandler#invited} on that node.
      */
-    String invite(String address, RaftGroupId groupId, InvitationHandler.Invitation invitation) throws IOException {
+    String invite(String address, RaftGroupId groupId, ClusterInvitationHandler.Invitation invitation)
+            throws IOException {
         try (RaftClient there = clientForAddress(groupId, address)) {
             RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY_PEER_ID);
             return reply.getMessage().getContent().toStringUtf8();

@@ -2,8 +2,8 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,7 +18,7 @@ final class ReadIndexBatcher {
     private static final String TIMEOUT_ERROR =
             "CLUSTERDOWN leadership could not be confirmed in time; nothing was read";
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;
     private final RatisServer ratis;
@@ -35,7 +35,7 @@ final class ReadIndexBatcher {
     private record QueuedRead(ClientRequest request, long deadline) {}
 
     ReadIndexBatcher(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             Consumer<Runnable> eventLoop,
             RatisServer ratis,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
             ""
         },
         mixinStandardHelpOptions = true)
-final class ConvertLogCommand extends ConfirmedChangeCommand {
+final class ConvertLogCommand extends ConfirmedDirectoryChangeCommand {
     @Option(
             names = "--to",
             paramLabel = "BACKEND",

@@ -19,7 +19,7 @@ import picocli.CommandLine.TypeConversionException;
             ""
         },
         mixinStandardHelpOptions = true)
-final class ForceConfigCommand extends ConfirmedChangeCommand {
+final class ForceConfigCommand extends ConfirmedDirectoryChangeCommand {
     private static final Pattern POSITION_PATTERN = Pattern.compile("(\\d{1,18})(?::(\\d{1,9}))?");
 
     @Option(

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
             ""
         },
         mixinStandardHelpOptions = true)
-final class RepairCommand extends ConfirmedChangeCommand {
+final class RepairCommand extends ConfirmedDirectoryChangeCommand {
     RepairCommand() {
         super("yes", "Nothing is damaged: there is nothing to repair.");
     }

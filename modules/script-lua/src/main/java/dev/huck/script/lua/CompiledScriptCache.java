@@ -65,22 +65,22 @@ final class CompiledScriptCache {
         if (source.length > 0 && source[0] == BYTECODE_SIGNATURE) { // Precompiled bytecode could escape the sandbox.
             throw new CommandException(failure + chunkName.substring(1) + ":1: compiled code is not accepted");
         }
-        if (CompileCostEstimator.steps(source) > JavaCallbacks.MAX_STEPS) {
+        if (LuaCompileCostEstimator.steps(source) > LuaSandboxCallbacks.MAX_STEPS) {
             throw new CommandException(failure + chunkName.substring(1)
                     + ": too many conditions, or too many long strings that differ in only a few bytes:"
                     + " split the script, or pass its data as arguments");
         }
         stack.apply("tidy", 0);
         stack.top(0);
-        if (stack.load(SourcePreprocessor.prepare(source), chunkName) != 0) {
+        if (stack.load(LuaSourcePreprocessor.prepare(source), chunkName) != 0) {
             String error = stack.text(-1);
             stack.top(0);
             throw new CommandException(failure + error);
         }
         ByteBuffer code;
         try {
-            code = BytecodeRewriter.prepare((ByteBuffer) stack.lua.luaJ_dumptobuffer(stack.state));
-        } catch (FunctionInstrumenter.CodeTooLargeException e) {
+            code = LuaBytecodeRewriter.prepare((ByteBuffer) stack.lua.luaJ_dumptobuffer(stack.state));
+        } catch (LuaFunctionInstrumenter.CodeTooLargeException e) {
             throw new CommandException(failure + chunkName.substring(1) + ": " + e.getMessage());
         } finally {
             stack.top(0);

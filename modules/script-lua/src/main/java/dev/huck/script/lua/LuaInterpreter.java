@@ -41,7 +41,7 @@ final class LuaInterpreter {
     private final AbstractLua main;
     private final LuaNatives lua;
     private final LuaStack stack;
-    private final JavaCallbacks calls;
+    private final LuaSandboxCallbacks calls;
     private final CompiledScriptCache chunks;
 
     /** Registry references to functions of the sandbox. */
@@ -58,8 +58,8 @@ final class LuaInterpreter {
     LuaInterpreter(AbstractLua main) {
         this.main = main;
         this.lua = main.getLuaNatives();
-        this.stack = new LuaStack(lua, main.getPointer(), new BinaryStringPusher(lua, main.getPointer()));
-        this.calls = new JavaCallbacks(stack);
+        this.stack = new LuaStack(lua, main.getPointer(), new LuaBinaryStringPusher(lua, main.getPointer()));
+        this.calls = new LuaSandboxCallbacks(stack);
         for (String library : List.of("string", "table", "math", "coroutine", "os", "debug")) {
             lua.luaJ_openlib(stack.state, library);
         }

@@ -29,9 +29,9 @@ final class LuaStack {
     /** The name of the global table that the sandbox's files share. Scripts cannot see it. */
     static final String SANDBOX = "sandbox";
 
-    private final BinaryStringPusher binaryStrings;
+    private final LuaBinaryStringPusher binaryStrings;
 
-    LuaStack(LuaNatives lua, long state, BinaryStringPusher binaryStrings) {
+    LuaStack(LuaNatives lua, long state, LuaBinaryStringPusher binaryStrings) {
         this.lua = lua;
         this.state = state;
         this.binaryStrings = binaryStrings;
@@ -131,7 +131,7 @@ final class LuaStack {
         push(bytes, 0, bytes.length);
     }
 
-    /** Pushes bytes as a string. Returns false on failure, like {@link BinaryStringPusher#push}. */
+    /** Pushes bytes as a string. Returns false on failure, like {@link LuaBinaryStringPusher#push}. */
     boolean push(byte[] bytes, int offset, int length) {
         if (!isPlain(bytes, offset, length)) {
             return binaryStrings.push(this, bytes, offset, length);

@@ -17,7 +17,7 @@ final class ReplyToLuaConverter implements Reply {
 
     private final LuaStack stack;
     private final boolean isResp3;
-    private final HashCollisionCounter collisions;
+    private final LuaHashCollisionCounter collisions;
 
     private AggregateKind[] kinds = new AggregateKind[8];
     /**
@@ -37,7 +37,7 @@ final class ReplyToLuaConverter implements Reply {
      *
      * @param isResp3 whether the script has selected RESP3 types
      */
-    ReplyToLuaConverter(LuaStack stack, boolean isResp3, HashCollisionCounter collisions) {
+    ReplyToLuaConverter(LuaStack stack, boolean isResp3, LuaHashCollisionCounter collisions) {
         this.stack = stack;
         this.isResp3 = isResp3;
         this.collisions = collisions;
@@ -161,7 +161,7 @@ final class ReplyToLuaConverter implements Reply {
     public void bulk(byte[] bytes, int offset, int length) {
         collisions.onStringCreated(bytes, offset, length);
         // Past the step limit the string is left empty, as the script is stopped before it can use this reply.
-        isIncomplete |= !stack.push(bytes, offset, collisions.steps() > JavaCallbacks.MAX_STEPS ? 0 : length);
+        isIncomplete |= !stack.push(bytes, offset, collisions.steps() > LuaSandboxCallbacks.MAX_STEPS ? 0 : length);
         cost += length / 50;
         add();
     }

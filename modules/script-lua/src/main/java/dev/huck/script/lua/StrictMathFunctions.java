@@ -16,7 +16,7 @@ final class StrictMathFunctions {
 
     private static final int MAX_EXACT_EXPONENT = 1_100;
 
-    static final Map<String, JavaCallbacks.Callback> FUNCTIONS = Map.ofEntries(
+    static final Map<String, LuaSandboxCallbacks.Callback> FUNCTIONS = Map.ofEntries(
             Map.entry("acos", unary(StrictMath::acos)),
             Map.entry("asin", unary(StrictMath::asin)),
             Map.entry("atan", unary(StrictMath::atan)),
@@ -58,11 +58,11 @@ final class StrictMathFunctions {
                 new BigDecimal(base, PRECISE).pow((int) exponent, PRECISE).toString());
     }
 
-    private static JavaCallbacks.Callback unary(DoubleUnaryOperator operator) {
+    private static LuaSandboxCallbacks.Callback unary(DoubleUnaryOperator operator) {
         return stack -> reply(stack, operator.applyAsDouble(stack.number(1)));
     }
 
-    private static JavaCallbacks.Callback binary(DoubleBinaryOperator operator) {
+    private static LuaSandboxCallbacks.Callback binary(DoubleBinaryOperator operator) {
         return stack -> reply(stack, operator.applyAsDouble(stack.number(1), stack.number(2)));
     }
 

@@ -1,4 +1,4 @@
--- Reports long strings to Java, which charges for strings with the same hash (HashCollisionCounter.java).
+-- Reports long strings to Java, which charges for strings with the same hash (LuaHashCollisionCounter.java).
 local sandbox = ...
 local java = sandbox.java
 local select, type = select, type

@@ -4,7 +4,7 @@ local sandbox = ...
 local finally, original, spendOnPass = sandbox.limits.finally, sandbox.original, sandbox.spendOnPass
 local excess, next, type = sandbox.java.excess, next, type
 
-local SHORT, LONGEST = 1024 * 1024, 512 * 1024 * 1024 -- total bytes of a reply's strings, as in JavaCallbacks.java
+local SHORT, LONGEST = 1024 * 1024, 512 * 1024 * 1024 -- total bytes of a reply's strings, as in LuaSandboxCallbacks.java
 local DEEPEST = 1000 -- as in LuaToReplyConverter.java
 local SHOWN = {err = true, ok = true, big_number = true, verbatim_string = true, string = true}
 

@@ -25,7 +25,7 @@ local NAN = "-nan" -- the text of 0/0 on x86-64
 
 local behind = {}
 local objectTypes = {table = true, ["function"] = true, thread = true, userdata = true}
--- The helpers that instrumented scripts call: see FunctionInstrumenter.java.
+-- The helpers that instrumented scripts call: see LuaFunctionInstrumenter.java.
 local helpers = {
   TYPE = type, METATABLE = debug.getmetatable, SPEND = spend, SPEND_ON = spendOn,
   READ = spendOnText, COMPARED = limits.spendOnShorter, NAN = NAN,

@@ -183,12 +183,12 @@ class LuaEngineTest extends LuaEngineTestBase {
         try (Lua lua = NativeLuaLoader.open()) {
             lua.load("local f " + "f = function() end ".repeat(3_000));
             ByteBuffer dump = Objects.requireNonNull(lua.dump());
-            assertTrue(BytecodeRewriter.prepare(dump.duplicate(), 2 << 20).remaining() > 1 << 20);
+            assertTrue(LuaBytecodeRewriter.prepare(dump.duplicate(), 2 << 20).remaining() > 1 << 20);
             assertEquals(
                     "script too long: more than 1 MB of code",
                     assertThrows(
-                                    FunctionInstrumenter.CodeTooLargeException.class,
-                                    () -> BytecodeRewriter.prepare(dump, 1 << 20))
+                                    LuaFunctionInstrumenter.CodeTooLargeException.class,
+                                    () -> LuaBytecodeRewriter.prepare(dump, 1 << 20))
                             .getMessage());
         }
     }

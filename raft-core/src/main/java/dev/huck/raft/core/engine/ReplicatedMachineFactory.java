@@ -12,5 +12,5 @@ public interface ReplicatedMachineFactory {
      * @param digestChannel sends state digests to the other members
      * @return the interface through which the replicator drives the state machine
      */
-    ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, DigestChannel digestChannel);
+    ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel digestChannel);
 }

@@ -124,7 +124,7 @@ public interface Replicator {
     void machineRestarted(long appliedIndex, long requestedIndex);
 
     /**
-     * Reports that the state of this node differs from the state of other members. Never called with {@link NoOpDigestChannel}.
+     * Reports that the state of this node differs from the state of other members. Never called with {@link NoOpStateDigestChannel}.
      *
      * @param divergence the first differing index, and the members involved
      * @param again whether this node's state machine was already rebuilt because of this divergence

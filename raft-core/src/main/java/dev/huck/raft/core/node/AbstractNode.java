@@ -63,7 +63,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     protected abstract ProcessResources host();
 
-    protected abstract ClientService clients();
+    protected abstract ClientServingComponents clients();
 
     protected abstract ClusterAdmin cluster();
 

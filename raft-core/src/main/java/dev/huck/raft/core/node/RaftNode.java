@@ -11,7 +11,7 @@ import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.offline.BackupRestorer;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -41,7 +41,7 @@ public final class RaftNode extends AbstractNode {
 
     private final NodeRecord record;
     private final ProcessResources host;
-    private final ClientService clients;
+    private final ClientServingComponents clients;
     private final RaftEventLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -54,7 +54,7 @@ public final class RaftNode extends AbstractNode {
      * @param machines creates new state machine instances
      * @return the running node
      */
-    public static RaftNode open(Environment environment, Options options, Supplier<? extends Machine> machines) {
+    public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> machines) {
         OpenedResources opened = new OpenedResources();
         try {
             opened.transport = environment.openTransport();
@@ -123,7 +123,7 @@ public final class RaftNode extends AbstractNode {
     }
 
     private RaftNode(
-            Environment environment,
+            NodeEnvironment environment,
             Options options,
             Supplier<? extends Machine> machines,
             OpenedResources opened,
@@ -132,7 +132,7 @@ public final class RaftNode extends AbstractNode {
             throws IOException {
         this.record = record;
         this.host = ProcessResources.of(environment, options, Objects.requireNonNull(opened.transport));
-        this.clients = new ClientService(host, machines, snapshots, this::shutdown);
+        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
         this.loop = new RaftEventLoop(
                 host,
                 Objects.requireNonNull(opened.file),
@@ -154,7 +154,7 @@ public final class RaftNode extends AbstractNode {
     }
 
     @Override
-    protected ClientService clients() {
+    protected ClientServingComponents clients() {
         return clients;
     }
 

@@ -14,9 +14,9 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.BackupFile;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -44,11 +44,11 @@ public final class BackupRestorer {
     private static final String ORIGIN = "node.restored";
     private static final int MAX_ORIGIN_BYTES = 200;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Options options;
     private final BackupSource source;
 
-    private BackupRestorer(Environment environment, Options options, Path path) {
+    private BackupRestorer(NodeEnvironment environment, Options options, Path path) {
         this.environment = environment;
         this.options = options;
         this.source = new BackupSource(path);
@@ -65,7 +65,7 @@ public final class BackupRestorer {
      * @throws IOException if the disk failed
      */
     public static void restoreIfRequested(
-            Environment environment, Options options, String address, Supplier<? extends Machine> machines)
+            NodeEnvironment environment, Options options, String address, Supplier<? extends Machine> machines)
             throws IOException {
         Path path = options.restore().orElse(null);
         if (path == null) {
@@ -149,7 +149,7 @@ public final class BackupRestorer {
                 storeId,
                 address,
                 new HardState(term, 0),
-                Incarnation.NONE,
+                DataDirectoryIncarnation.NONE,
                 true,
                 true,
                 true,

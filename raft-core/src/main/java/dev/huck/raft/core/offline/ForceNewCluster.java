@@ -17,7 +17,7 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
@@ -51,12 +51,15 @@ final class ForceNewCluster implements DirectoryChange {
 
     private final OfflineNodeDirectory node;
     private final NodeRecord record;
-    private final DirectoryScan found;
+    private final DataDirectoryScan found;
     private final boolean isIdentityLost;
-    private final @Nullable DroppedCommands dropped;
+    private final @Nullable OperatorDroppedCommands dropped;
 
     private ForceNewCluster(
-            OfflineNodeDirectory node, NodeRecord record, DirectoryScan found, @Nullable DroppedCommands dropped) {
+            OfflineNodeDirectory node,
+            NodeRecord record,
+            DataDirectoryScan found,
+            @Nullable OperatorDroppedCommands dropped) {
         this.node = node;
         this.record = record;
         this.found = found;
@@ -64,7 +67,8 @@ final class ForceNewCluster implements DirectoryChange {
         this.isIdentityLost = found.record() == null;
     }
 
-    static ForceNewCluster plan(OfflineNodeDirectory node, DirectoryScan found, @Nullable DroppedCommands dropped) {
+    static ForceNewCluster plan(
+            OfflineNodeDirectory node, DataDirectoryScan found, @Nullable OperatorDroppedCommands dropped) {
         NodeRecord known = found.record();
         NodeRecord record = known == null ? replacementIdentity(found.configuration()) : known;
         if (!record.founded()) {
@@ -97,7 +101,7 @@ final class ForceNewCluster implements DirectoryChange {
                 store == 0 ? 1 : store,
                 members.isEmpty() ? "" : members.get(0).address(),
                 new HardState(0, 0),
-                new Incarnation(1, 1),
+                new DataDirectoryIncarnation(1, 1),
                 true,
                 true,
                 false,

@@ -32,7 +32,7 @@ final class LogStoreConversion implements DirectoryChange {
         this.targetProvider = targetProvider;
     }
 
-    static LogStoreConversion plan(OfflineNodeDirectory node, DirectoryScan found, String backend) {
+    static LogStoreConversion plan(OfflineNodeDirectory node, DataDirectoryScan found, String backend) {
         LogStoreProvider targetProvider = Providers.choose(LogStoreProvider.class, LogStoreProvider::name, backend);
         String sourceBackend = found.backend();
         if (sourceBackend == null) {

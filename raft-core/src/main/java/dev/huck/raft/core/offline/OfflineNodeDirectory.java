@@ -46,7 +46,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     public static NodeDirectory open(Path directory) {
         try {
             if (Files.isRegularFile(directory)) {
-                return new OfflineBackup(directory);
+                return new OfflineBackupInspector(directory);
             }
             Path real = directory.toRealPath();
             if (!isNodeDirectory(real)) {
@@ -99,10 +99,10 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         return scan(found).check();
     }
 
-    private DirectoryScan scan(Consumer<DirectoryDamage> damages) {
+    private DataDirectoryScan scan(Consumer<DirectoryDamage> damages) {
         ensureLocked();
         try {
-            return DirectoryScan.scan(disk, this::copyOfLog, damages);
+            return DataDirectoryScan.scan(disk, this::copyOfLog, damages);
         } catch (IOException e) {
             throw unreadable(e);
         }
@@ -146,7 +146,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     @Override
     public DirectoryChange repair() {
         List<DirectoryDamage> damages = new ArrayList<>();
-        DirectoryScan found = scan(damages::add);
+        DataDirectoryScan found = scan(damages::add);
         if (found.record() == null && !damages.isEmpty()) {
             throw new HuckException.StorageFailed(
                     "ERR " + (found.isNodeFileMissing() ? NodeFile.MISSING : NodeFile.LOST), null);
@@ -155,13 +155,13 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         if (outdated != null) {
             throw new HuckException.StorageFailed("ERR " + outdated, null);
         }
-        return new DirectoryRepair(this, found.isLogOpened(), damages);
+        return new DataDirectoryRepair(this, found.isLogOpened(), damages);
     }
 
     @Override
     public DirectoryChange convert(String backend) {
         List<DirectoryDamage> damages = new ArrayList<>();
-        DirectoryScan found = scan(damages::add);
+        DataDirectoryScan found = scan(damages::add);
         if (!damages.isEmpty()) {
             DirectoryDamage first = damages.get(0);
             throw new HuckException.StorageFailed(
@@ -179,8 +179,8 @@ public final class OfflineNodeDirectory implements NodeDirectory {
 
     @Override
     public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
-        DirectoryScan found = scan(damage -> {});
-        return ForceNewCluster.plan(this, found, DroppedCommands.from(this, found, index, ordinal));
+        DataDirectoryScan found = scan(damage -> {});
+        return ForceNewCluster.plan(this, found, OperatorDroppedCommands.from(this, found, index, ordinal));
     }
 
     /** An operation that changes the directory, using the same environment as a starting node. */

@@ -9,7 +9,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.util.function.Predicate;
@@ -51,7 +51,7 @@ class MemberReadmissionTest {
                     0,
                     0,
                     member.address(),
-                    new Incarnation(1, member.storeId()),
+                    new DataDirectoryIncarnation(1, member.storeId()),
                     0,
                     new JoinRequest(member, false, readmit, NodeTestEnvironment.basis(node))));
             Thread.sleep(10);

@@ -21,7 +21,7 @@ import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.DelegatingLogStore;
@@ -407,9 +407,10 @@ class NodeShutdownAndFailureTest {
         long term = node.raft().term();
         long cluster = world.record().clusterId();
         Append usurper = new Append(self + 1, self, term, 1, 1, LogPosition.START, List.of(), 0);
-        world.receive(new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new Incarnation(1, 1), 0, usurper));
+        world.receive(
+                new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new DataDirectoryIncarnation(1, 1), 0, usurper));
         Append later = new Append(self + 1, self, term + 1, 2, 2, LogPosition.START, List.of(), 0);
-        world.receive(new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new Incarnation(1, 1), 0, later));
+        world.receive(new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new DataDirectoryIncarnation(1, 1), 0, later));
         HuckException stopped = assertThrows(HuckException.class, node::awaitClose);
         assertTrue(String.valueOf(stopped.getMessage()).contains("two leaders in term " + term), stopped.getMessage());
         assertEquals(List.of(), world.sent);

@@ -14,7 +14,7 @@ import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.util.List;
@@ -29,11 +29,11 @@ class OutdatedDirectoryDetectionTest {
     private final NodeTestEnvironment world = new NodeTestEnvironment(store -> store);
     private final RaftNode node = world.open();
 
-    private void receive(Incarnation from, long receiver, PeerMessage message) {
+    private void receive(DataDirectoryIncarnation from, long receiver, PeerMessage message) {
         receive(node, from, 0, receiver, message);
     }
 
-    private void receive(RaftNode to, Incarnation from, long heard, long receiver, PeerMessage message) {
+    private void receive(RaftNode to, DataDirectoryIncarnation from, long heard, long receiver, PeerMessage message) {
         world.receive(new PeerEnvelope(to.status().clusterId(), 0, receiver, "127.0.0.1:2", from, heard, message));
     }
 
@@ -50,7 +50,7 @@ class OutdatedDirectoryDetectionTest {
     }
 
     /** Adds the other store as a member, and makes the node record that member's incarnation. */
-    private Incarnation admit(Incarnation other) throws Exception {
+    private DataDirectoryIncarnation admit(DataDirectoryIncarnation other) throws Exception {
         while (node.status().role() != Role.LEADER) {
             Thread.sleep(1);
         }
@@ -80,28 +80,33 @@ class OutdatedDirectoryDetectionTest {
 
     @Test
     void membersNewIncarnationIsPersistedBeforeItsMessagesAreHandled() throws Exception {
-        admit(new Incarnation(5, 55));
-        assertEquals(new Incarnation(5, 55), world.record().seen().get(OTHER));
+        admit(new DataDirectoryIncarnation(5, 55));
+        assertEquals(new DataDirectoryIncarnation(5, 55), world.record().seen().get(OTHER));
         node.close();
     }
 
     @Test
     void memberIsNotifiedOfItsPersistedIncarnation() throws Exception {
-        admit(new Incarnation(5, 55));
+        admit(new DataDirectoryIncarnation(5, 55));
         assertEquals(55, sent(RaftMessage.RecoveryQueryReply.class).heard());
         node.close();
     }
 
     @Test
     void restartThatNoPeerHasRecordedKeepsIncarnation() throws Exception {
-        admit(new Incarnation(5, 55));
-        Incarnation first = world.record().incarnation();
+        admit(new DataDirectoryIncarnation(5, 55));
+        DataDirectoryIncarnation first = world.record().incarnation();
         node.close();
         RaftNode again = world.open();
         assertEquals(first, world.record().incarnation());
         long self = again.raft().storeId();
         // The peer names a run of an earlier incarnation or of another copy.
-        receive(again, new Incarnation(5, 55), first.run() + 1, self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
+        receive(
+                again,
+                new DataDirectoryIncarnation(5, 55),
+                first.run() + 1,
+                self,
+                new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
         again.close();
         world.open().close();
         assertEquals(first, world.record().incarnation());
@@ -109,7 +114,7 @@ class OutdatedDirectoryDetectionTest {
 
     @Test
     void nodeWithoutPeersGetsNewIncarnationAtEveryStart() throws Exception {
-        Incarnation first = world.record().incarnation();
+        DataDirectoryIncarnation first = world.record().incarnation();
         node.close();
         world.open().close();
         assertEquals(first.number() + 1, world.record().incarnation().number());
@@ -118,9 +123,14 @@ class OutdatedDirectoryDetectionTest {
 
     @Test
     void restartAfterPeerHasRecordedIncarnationStartsNewIncarnation() throws Exception {
-        Incarnation first = world.record().incarnation();
+        DataDirectoryIncarnation first = world.record().incarnation();
         long self = node.raft().storeId();
-        receive(node, new Incarnation(5, 55), first.run(), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
+        receive(
+                node,
+                new DataDirectoryIncarnation(5, 55),
+                first.run(),
+                self,
+                new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
         while (!world.record().heard()) {
             Thread.sleep(1);
         }
@@ -133,14 +143,14 @@ class OutdatedDirectoryDetectionTest {
 
     @Test
     void outdatedCopyIsRejectedAndNotified() throws Exception {
-        admit(new Incarnation(5, 55));
+        admit(new DataDirectoryIncarnation(5, 55));
         long self = node.raft().storeId();
-        receive(new Incarnation(4, 44), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
+        receive(new DataDirectoryIncarnation(4, 44), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 6));
         assertEquals(
                 new OutdatedIncarnation(OTHER, 4, 44, 5),
                 sent(OutdatedIncarnation.class).message());
         world.sent.removeIf(envelope -> envelope.message() instanceof OutdatedIncarnation);
-        receive(new Incarnation(5, 56), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 7));
+        receive(new DataDirectoryIncarnation(5, 56), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 7));
         assertEquals(
                 new OutdatedIncarnation(OTHER, 5, 56, 5),
                 sent(OutdatedIncarnation.class).message(),
@@ -150,7 +160,7 @@ class OutdatedDirectoryDetectionTest {
         node.close();
     }
 
-    private void receiveFrom(String address, Incarnation from, PeerMessage message) {
+    private void receiveFrom(String address, DataDirectoryIncarnation from, PeerMessage message) {
         long self = node.raft().storeId();
         world.receive(new PeerEnvelope(node.status().clusterId(), 0, self, address, from, 0, message));
     }
@@ -167,9 +177,9 @@ class OutdatedDirectoryDetectionTest {
     /** Only the member's old address can show that the member has not moved. */
     @Test
     void copyIsRejectedWhileOriginalRespondsWhateverItsIncarnation() throws Exception {
-        Incarnation known = new Incarnation(5, 55);
+        DataDirectoryIncarnation known = new DataDirectoryIncarnation(5, 55);
         admit(known);
-        for (Incarnation copy : List.of(known, new Incarnation(6, 66))) {
+        for (DataDirectoryIncarnation copy : List.of(known, new DataDirectoryIncarnation(6, 66))) {
             world.sent.clear();
             receiveFrom("127.0.0.1:3", copy, query(9));
             PeerEnvelope asked = sent(MemberStatusMessage.StatusRequest.class);
@@ -190,35 +200,38 @@ class OutdatedDirectoryDetectionTest {
 
     @Test
     void movedMemberIsAcceptedOnceOldAddressIsSilent() throws Exception {
-        admit(new Incarnation(5, 55));
+        admit(new DataDirectoryIncarnation(5, 55));
         Member moved =
                 new Member(OTHER, "b", "127.0.0.1:3", Member.VotingStatus.LEARNER, Member.SupportedVersions.CURRENT);
         while (!isAnswered(11)) {
             receiveFrom(
                     "127.0.0.1:3",
-                    new Incarnation(6, 66),
+                    new DataDirectoryIncarnation(6, 66),
                     new JoinRequest(moved, false, false, NodeTestEnvironment.basis(node)));
-            receiveFrom("127.0.0.1:3", new Incarnation(6, 66), query(11));
+            receiveFrom("127.0.0.1:3", new DataDirectoryIncarnation(6, 66), query(11));
             Thread.sleep(20);
         }
-        assertEquals(new Incarnation(6, 66), world.record().seen().get(OTHER));
+        assertEquals(new DataDirectoryIncarnation(6, 66), world.record().seen().get(OTHER));
         node.close();
     }
 
     @Test
     void nodeStopsWhenNotifiedThatItIsOutdatedCopy() throws Exception {
-        Incarnation own = admit(new Incarnation(5, 55));
+        DataDirectoryIncarnation own = admit(new DataDirectoryIncarnation(5, 55));
         long self = node.raft().storeId();
         receive(
-                new Incarnation(5, 55),
+                new DataDirectoryIncarnation(5, 55),
                 0,
                 new OutdatedIncarnation(self, own.number(), own.run() + 1, own.number() + 1));
-        receive(new Incarnation(5, 55), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 8));
+        receive(new DataDirectoryIncarnation(5, 55), self, new RaftMessage.RecoveryQuery(OTHER, self, 0, 8));
         while (world.sent.stream()
                 .noneMatch(e -> e.message() instanceof RaftMessage.RecoveryQueryReply reply && reply.nonce() == 8)) {
             Thread.sleep(1); // A notice for another run must not stop the node.
         }
-        receive(new Incarnation(5, 55), 0, new OutdatedIncarnation(self, own.number(), own.run(), own.number() + 1));
+        receive(
+                new DataDirectoryIncarnation(5, 55),
+                0,
+                new OutdatedIncarnation(self, own.number(), own.run(), own.number() + 1));
         HuckException stopped = assertThrows(HuckException.StorageFailed.class, node::awaitClose);
         assertTrue(String.valueOf(stopped.getMessage()).contains("an old copy"), stopped.getMessage());
     }

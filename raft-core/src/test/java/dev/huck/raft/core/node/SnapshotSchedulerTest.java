@@ -2,7 +2,7 @@ package dev.huck.raft.core.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -12,14 +12,14 @@ final class SnapshotSchedulerTest {
      */
     @Test
     void onlyOneSnapshotIsTakenAtATime() throws IOException {
-        ServerFixture shell = new ServerFixture();
+        CommandProcessingFixture shell = new CommandProcessingFixture();
         SnapshotScheduler plan = new SnapshotScheduler(Long.MAX_VALUE, shell.machines);
         shell.commit("inc");
         plan.take();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commit("inc");
         plan.take();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
         assertEquals(1, shell.snapshots.newest().position().index());
     }

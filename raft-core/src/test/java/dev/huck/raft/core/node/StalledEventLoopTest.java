@@ -9,7 +9,7 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
@@ -25,11 +25,11 @@ class StalledEventLoopTest {
     private static final int MEGABYTE = 1 << 20;
     private static final long TWO_WINDOWS = 2 * ConsensusLimits.DEFAULT.windowMemory();
 
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final NodeTestEnvironment world = new NodeTestEnvironment(store -> store) {
         @Override
         public EventThread newThread(String name) {
-            return stage;
+            return thread;
         }
     };
     private RaftNode node;
@@ -37,13 +37,14 @@ class StalledEventLoopTest {
     @BeforeEach
     void open() {
         node = world.open();
-        stage.run();
+        thread.run();
     }
 
     private void arrives(PeerMessage message) {
         long self = node.raft().storeId();
         long cluster = node.status().clusterId();
-        world.receive(new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new Incarnation(1, 1), 0, message));
+        world.receive(
+                new PeerEnvelope(cluster, 0, self, "127.0.0.1:2", new DataDirectoryIncarnation(1, 1), 0, message));
     }
 
     private void appendArrives(long round, int bytes) {
@@ -79,7 +80,7 @@ class StalledEventLoopTest {
         assertTrue(node.memory().inboundBytes().repeated() > 16 * MEGABYTE);
         assertTrue(node.memory().inboundBytes().repeated() <= TWO_WINDOWS);
         assertTrue(metric("peer_bytes_waiting") <= metric("peer_bytes_waiting_limit"));
-        stage.run();
+        thread.run();
         assertEquals(16, answered(RaftMessage.AppendReply.class));
         assertEquals(1, answered(RaftMessage.RecoveryQueryReply.class));
         assertEquals(0, metric("peer_bytes_waiting"));
@@ -90,9 +91,9 @@ class StalledEventLoopTest {
         for (int i = 0; i < 40; i++) {
             appendArrives(i, MEGABYTE);
         }
-        stage.run();
+        thread.run();
         appendArrives(40, MEGABYTE);
-        stage.run();
+        thread.run();
         assertEquals(17, answered(RaftMessage.AppendReply.class));
         assertEquals(24, metric("peer_messages_dropped"));
     }
@@ -101,7 +102,7 @@ class StalledEventLoopTest {
     void singleEntryLargerThanQueueLimitIsAccepted() {
         appendArrives(1, 20 * MEGABYTE);
         appendArrives(2, 1);
-        stage.run();
+        thread.run();
         assertEquals(List.of(1L), roundsAnswered());
         assertEquals(1, metric("peer_messages_dropped"));
     }

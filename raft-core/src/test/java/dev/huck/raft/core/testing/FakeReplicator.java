@@ -13,7 +13,7 @@ import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /** A replicator that only records its calls, so that the test can play the consensus core. */
 public final class FakeReplicator implements Replicator, ClusterAdmin {
     /** The operations that were submitted and not yet taken by the test. */
-    public final List<QueuedOperation> submitted = new ArrayList<>();
+    public final List<QueuedClientCommand> submitted = new ArrayList<>();
     /** The calls that this replicator received, as text, in order. */
     public final List<String> calls = new ArrayList<>();
     /** The result of the last administrative request, which the test completes. */
@@ -55,21 +55,21 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     public Optional<String> leader = Optional.of("127.0.0.1:7481");
     public long leaderPatience;
 
-    private final Consumer<List<QueuedOperation>> submissionHandler;
+    private final Consumer<List<QueuedClientCommand>> submissionHandler;
 
     /** Creates a replicator that passes submitted operations to the consumer, or keeps them if the consumer is null. */
-    FakeReplicator(Consumer<List<QueuedOperation>> submissionHandler) {
+    FakeReplicator(Consumer<List<QueuedClientCommand>> submissionHandler) {
         this.submissionHandler = submissionHandler == null ? submitted::addAll : submissionHandler;
     }
 
     @Override
     public void submit(List<? extends ClientRequest> requests) {
         submissionHandler.accept(
-                requests.stream().map(QueuedOperation.class::cast).toList());
+                requests.stream().map(QueuedClientCommand.class::cast).toList());
     }
 
     /** Removes and returns the oldest submitted operation. */
-    public QueuedOperation take() {
+    public QueuedClientCommand take() {
         return submitted.remove(0);
     }
 
@@ -160,16 +160,16 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
 
     private <T> CompletionStage<T> requested(String what) {
         calls.add(what);
-        CompletableFuture<T> stage = new CompletableFuture<>();
+        CompletableFuture<T> thread = new CompletableFuture<>();
         request = new CompletableFuture<>();
         request.whenComplete((done, failure) -> {
             if (failure == null) {
-                stage.complete(null);
+                thread.complete(null);
             } else {
-                stage.completeExceptionally(failure);
+                thread.completeExceptionally(failure);
             }
         });
-        return stage;
+        return thread;
     }
 
     @Override

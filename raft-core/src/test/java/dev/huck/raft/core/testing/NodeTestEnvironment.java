@@ -13,8 +13,8 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.JvmEventThread;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -39,7 +39,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** An environment for running a whole node on real threads, in which the test controls the disk and plays the peers. */
-public class NodeTestEnvironment implements Environment {
+public class NodeTestEnvironment implements NodeEnvironment {
     public final MemoryDisk disk = new MemoryDisk();
     public final List<PeerEnvelope> sent = new CopyOnWriteArrayList<>();
     private final UnaryOperator<LogStore> logStore;

@@ -12,8 +12,8 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 public abstract class QueueMachineTestBase {
     private static final byte[] PUSHED = {1};
 
-    public ServerFixture shell;
+    public CommandProcessingFixture shell;
 
     /** A state machine with a queue of elements and one alarm timer. */
     public static final class QueueMachine implements Machine {
@@ -149,7 +149,7 @@ public abstract class QueueMachineTestBase {
 
     @BeforeEach
     void start() throws IOException {
-        shell = new ServerFixture(new MemoryDisk(), QueueMachine::new);
+        shell = new CommandProcessingFixture(new MemoryDisk(), QueueMachine::new);
         shell.boot();
         shell.wall = 1_000;
         shell.stampsByClock = true;
@@ -157,16 +157,16 @@ public abstract class QueueMachineTestBase {
 
     /** Commits everything that the node submits, until the node is idle, and returns the client's replies. */
     public String received(TestClient guest) {
-        shell.stage.run();
+        shell.manualThread.run();
         while (!shell.loop.submitted.isEmpty()) {
-            List<QueuedOperation> reads = new ArrayList<>(shell.loop.submitted);
-            reads.removeIf(operation -> operation.kind != QueuedOperation.OperationType.READ);
+            List<QueuedClientCommand> reads = new ArrayList<>(shell.loop.submitted);
+            reads.removeIf(operation -> operation.kind != QueuedClientCommand.OperationType.READ);
             shell.loop.submitted.removeAll(reads);
             shell.machines.readReady(reads, shell.machines.appliedIndex(), 0);
             if (!shell.loop.submitted.isEmpty()) {
                 shell.commitAll();
             }
-            shell.stage.run();
+            shell.manualThread.run();
         }
         return guest.received();
     }
@@ -174,7 +174,7 @@ public abstract class QueueMachineTestBase {
     public void pass(long wallNanos) {
         long passed = wallNanos - shell.wall;
         shell.wall = wallNanos;
-        shell.stage.advanceTime(passed);
+        shell.manualThread.advanceTime(passed);
     }
 
     /** Makes the node a forwarding follower, and returns a client that has sent a blocking pop. */
@@ -182,12 +182,12 @@ public abstract class QueueMachineTestBase {
         shell.loop.forwards = true;
         shell.configure(3);
         TestClient guest = shell.connect().send("pop 0");
-        shell.stage.run();
+        shell.manualThread.run();
         return guest;
     }
 
     /** Simulates the loss of the leader before it has answered the operation. */
-    public void loseLeader(QueuedOperation forwarded) {
+    public void loseLeader(QueuedClientCommand forwarded) {
         forwarded.willReturn();
         shell.machines.resolveFromLog(List.of(forwarded), shell.term);
     }
@@ -202,7 +202,7 @@ public abstract class QueueMachineTestBase {
     /** Returns a follower's client whose pop is blocked at the leader. */
     public TestClient blockedAtLeader() {
         TestClient guest = forwardedPop();
-        QueuedOperation pop = shell.loop.take();
+        QueuedClientCommand pop = shell.loop.take();
         CommandPosition place = new CommandPosition(shell.commit("pop 0").index(), 0);
         shell.machines.relayReply(pop, place.packed(), new byte[0]);
         assertEquals("", guest.received());

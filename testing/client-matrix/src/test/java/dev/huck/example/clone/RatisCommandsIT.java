@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.matrix.ClusterVariant;
+import dev.huck.matrix.ClientMatrixClusterVariant;
 import dev.huck.matrix.RatisNodes;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
@@ -45,7 +45,7 @@ class RatisCommandsIT extends BasicCommandsTest {
     private static int startedTests;
 
     static boolean isChosen() {
-        return ClusterVariant.RATIS.isChosen();
+        return ClientMatrixClusterVariant.RATIS.isChosen();
     }
 
     @BeforeAll
@@ -69,7 +69,7 @@ class RatisCommandsIT extends BasicCommandsTest {
     }
 
     @Override
-    CommandSender open() throws Exception {
+    TestCommandSender open() throws Exception {
         if (startedTests++ == TESTS_BEFORE_THE_KILL) {
             if (cluster.awaitLeader() == connectedNode) {
                 assertEquals(
@@ -81,7 +81,7 @@ class RatisCommandsIT extends BasicCommandsTest {
             }
             cluster.awaitLeader().kill();
         }
-        CommandSender commands = (name, arguments) -> ask(Command.of(name, arguments));
+        TestCommandSender commands = (name, arguments) -> ask(Command.of(name, arguments));
         assertEquals(new Result.Simple("OK"), commands.send("FLUSHALL"));
         return commands;
     }

@@ -5,10 +5,10 @@ import dev.huck.matrix.RatisNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Runs the tests of {@link UnsentReplyIT} with the Apache Ratis engine. */
+/** Runs the tests of {@link UnsentPopReplyCrashIT} with the Apache Ratis engine. */
 @EnabledIf(value = "dev.huck.example.clone.RatisCommandsIT#isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
 @Tag("long")
-class RatisUnsentReplyIT extends UnsentReplyIT {
+class RatisUnsentReplyIT extends UnsentPopReplyCrashIT {
     @Override
     ClusterProcesses cluster() {
         return RatisNodes.cluster(folder);

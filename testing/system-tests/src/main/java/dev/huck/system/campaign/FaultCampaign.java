@@ -11,13 +11,13 @@ import java.util.Random;
 import java.util.Set;
 
 /** Injects one fault after another into a cluster of real processes while clients write and read. */
-final class FaultCampaign implements CycleRunner<CycleResult> {
+final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
     private static final int HOLD_MILLIS = 1_500;
 
     private final long seed;
     private final int size;
-    private final List<FaultKind> faults;
+    private final List<CampaignFaultKind> faults;
     private final Path folder;
     private final PartitionableNetwork network;
     private final ClusterProcesses cluster;
@@ -28,7 +28,7 @@ final class FaultCampaign implements CycleRunner<CycleResult> {
     FaultCampaign(
             long seed,
             int size,
-            Set<FaultKind> faults,
+            Set<CampaignFaultKind> faults,
             Path folder,
             PartitionableNetwork network,
             String engine,
@@ -54,17 +54,17 @@ final class FaultCampaign implements CycleRunner<CycleResult> {
     }
 
     /** Returns the fault of a cycle. Every kind of fault occurs once before any kind is repeated. */
-    FaultKind fault(int cycle) {
+    CampaignFaultKind fault(int cycle) {
         int round = (cycle - 1) / faults.size();
-        List<FaultKind> order = new ArrayList<>(faults);
+        List<CampaignFaultKind> order = new ArrayList<>(faults);
         Collections.shuffle(order, new Random(seed + round));
         return order.get((cycle - 1) % faults.size());
     }
 
     @Override
-    public CycleResult run(int number, long cycleSeed) throws Exception {
+    public FaultCycleResult run(int number, long cycleSeed) throws Exception {
         long begin = System.nanoTime();
-        FaultKind kind = fault(number);
+        CampaignFaultKind kind = fault(number);
         FaultCycle cycle = new FaultCycle(
                 number,
                 random -> new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind),
@@ -86,7 +86,7 @@ final class FaultCampaign implements CycleRunner<CycleResult> {
             System.out.println("  history: " + kept);
         }
         List<RecordedOperation> calls = history.calls();
-        return new CycleResult(
+        return new FaultCycleResult(
                 number,
                 cycleSeed,
                 kind,

@@ -29,7 +29,7 @@ final class FaultInjector {
         this.minHoldMillis = minHoldMillis;
     }
 
-    InjectedFault inject(FaultKind kind) throws Exception {
+    InjectedFault inject(CampaignFaultKind kind) throws Exception {
         NodeProcess leader = cluster.awaitLeader();
         List<NodeProcess> others = new ArrayList<>(cluster.others(leader));
         Collections.shuffle(others, random);

@@ -68,7 +68,7 @@ final class HuckCampaign implements Callable<Integer> {
     private Path check;
 
     @Mixin
-    private final CampaignOptions options = new CampaignOptions();
+    private final FaultCampaignOptions options = new FaultCampaignOptions();
 
     @Spec
     private CommandLine.Model.CommandSpec command;
@@ -80,7 +80,7 @@ final class HuckCampaign implements Callable<Integer> {
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new HuckCampaign());
         StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
-        for (FaultKind kind : FaultKind.values()) {
+        for (CampaignFaultKind kind : CampaignFaultKind.values()) {
             kinds.append(String.format(Locale.ROOT, "  %-22s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
@@ -100,15 +100,15 @@ final class HuckCampaign implements Callable<Integer> {
             throw new ParameterException(
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
         }
-        Set<FaultKind> kinds = kinds();
+        Set<CampaignFaultKind> kinds = kinds();
         PartitionableNetwork network = null;
-        if (kinds.stream().anyMatch(FaultKind::isPartition)) {
+        if (kinds.stream().anyMatch(CampaignFaultKind::isPartition)) {
             String missing = NamespaceNetwork.unavailableReason();
             if (missing == null) {
                 network = NamespaceNetwork.open();
             } else {
                 System.out.println("SKIPPED partitions: " + missing);
-                kinds.removeIf(FaultKind::isPartition);
+                kinds.removeIf(CampaignFaultKind::isPartition);
             }
         }
         if (kinds.isEmpty()) {
@@ -117,29 +117,30 @@ final class HuckCampaign implements Callable<Integer> {
         return run(kinds, network == null ? PartitionableNetwork.loopback() : network);
     }
 
-    private Set<FaultKind> kinds() {
+    private Set<CampaignFaultKind> kinds() {
         try {
-            return failover ? EnumSet.of(FaultKind.KILL_LEADER) : FaultKind.parse(faults);
+            return failover ? EnumSet.of(CampaignFaultKind.KILL_LEADER) : CampaignFaultKind.parse(faults);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
     }
 
-    private int run(Set<FaultKind> kinds, PartitionableNetwork network) throws Exception {
+    private int run(Set<CampaignFaultKind> kinds, PartitionableNetwork network) throws Exception {
         // Ledger lines without a backend field are from runs on LMDB.
         String store = backend.equals("lmdb") ? "" : " backend=" + backend;
-        String suffix = " of=" + FaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
-                + (engine.equals("raft") ? store : " engine=" + engine)
-                + options.plantedField();
+        String suffix =
+                " of=" + CampaignFaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
+                        + (engine.equals("raft") ? store : " engine=" + engine)
+                        + options.plantedField();
         return options.runCycles(
                 suffix,
                 () -> open(kinds, network),
-                CycleResult::parse,
-                CycleResult::violations,
-                done -> CampaignSummary.of(done, ELECTION_TIMEOUT));
+                FaultCycleResult::parse,
+                FaultCycleResult::violations,
+                done -> FaultCampaignSummary.of(done, ELECTION_TIMEOUT));
     }
 
-    private FaultCampaign open(Set<FaultKind> kinds, PartitionableNetwork network) throws IOException {
+    private FaultCampaign open(Set<CampaignFaultKind> kinds, PartitionableNetwork network) throws IOException {
         ShutdownCleanup.deleteRunFolder(folder.resolve("nodes"));
         ShutdownCleanup.deleteRunFolder(folder.resolve("planted"));
         String jvm = options.withPlantedBug(NodeProcess.FAST_START_JVM_FLAGS, folder);

@@ -1,8 +1,8 @@
 package dev.huck.system.crash;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.system.campaign.CycleRunner;
 import dev.huck.system.campaign.FaultCycle;
+import dev.huck.system.campaign.FaultCycleRunner;
 import dev.huck.system.campaign.FinalValueChecker;
 import dev.huck.system.campaign.HistoryChecker;
 import dev.huck.system.campaign.InjectedFault;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Repeatedly crashes the nodes or disks of a cluster under load, and checks the history after each crash. */
-final class ClusterCrashRunner implements CycleRunner<CycleMetrics> {
+final class ClusterCrashRunner implements FaultCycleRunner<CrashCycleMetrics> {
     /**
      * The longest loss allowed at medium durability: the log is synced every second, and on a busy machine a sync may
      * take another second.
@@ -69,7 +69,7 @@ final class ClusterCrashRunner implements CycleRunner<CycleMetrics> {
     }
 
     @Override
-    public CycleMetrics run(int number, long seed) throws Exception {
+    public CrashCycleMetrics run(int number, long seed) throws Exception {
         long begin = System.nanoTime();
         CrashKind kind = kinds.get((number - 1) % kinds.size());
         CrashFaultInjector faults = new CrashFaultInjector(cluster, (number - 1) / kinds.size() + 1);
@@ -110,13 +110,13 @@ final class ClusterCrashRunner implements CycleRunner<CycleMetrics> {
             System.out.println("  history: " + kept);
         }
         List<RecordedOperation> calls = history.calls();
-        return new CycleMetrics()
+        return new CrashCycleMetrics()
                 .with("cycle", number)
                 .with("operations", calls.size())
                 .with("acknowledged", count(calls, RecordedOperation::isAcknowledgedWrite))
                 .with("unknown", count(calls, call -> call.outcome() == Completion.UNKNOWN))
                 .with("lost", lost)
-                .with(CycleMetrics.VIOLATIONS, violations.size())
+                .with(CrashCycleMetrics.VIOLATIONS, violations.size())
                 .with("lost-window-ms", window)
                 .with("unavailable-ms", cycle.unavailableMillis())
                 .with("cycle-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));

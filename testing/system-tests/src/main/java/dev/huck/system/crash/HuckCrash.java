@@ -4,8 +4,8 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.api.Durability;
-import dev.huck.system.campaign.CampaignOptions;
-import dev.huck.system.campaign.CycleRunner;
+import dev.huck.system.campaign.FaultCampaignOptions;
+import dev.huck.system.campaign.FaultCycleRunner;
 import dev.huck.system.campaign.ShutdownCleanup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ final class HuckCrash implements Callable<Integer> {
     private Path folder = RepositoryPaths.root().resolve("testing/system-tests/target/campaign/crash");
 
     @Mixin
-    private final CampaignOptions options = new CampaignOptions();
+    private final FaultCampaignOptions options = new FaultCampaignOptions();
 
     @Spec
     private CommandLine.Model.CommandSpec command;
@@ -165,9 +165,9 @@ final class HuckCrash implements Callable<Integer> {
                     clear(clustered);
                     return clustered ? cluster(kinds, size, millis) : store(kinds.get(0));
                 },
-                CycleMetrics::parse,
-                cycle -> cycle.get(CycleMetrics.VIOLATIONS),
-                done -> CycleMetrics.summary(done) + suffix);
+                CrashCycleMetrics::parse,
+                cycle -> cycle.get(CrashCycleMetrics.VIOLATIONS),
+                done -> CrashCycleMetrics.summary(done) + suffix);
     }
 
     /**
@@ -177,7 +177,7 @@ final class HuckCrash implements Callable<Integer> {
     private void clear(boolean needsDisks) throws IOException {
         Files.createDirectories(folder);
         if (needsDisks && unavailableReason(List.of(CrashKind.POWER_ALL)) == null) {
-            OrphanedDisks.unmountAll();
+            OrphanedLoopDeviceCleaner.unmountAll();
         }
         ShutdownCleanup.deleteRunFolder(folder.resolve("nodes"));
         ShutdownCleanup.deleteRunFolder(folder.resolve("store"));
@@ -185,7 +185,7 @@ final class HuckCrash implements Callable<Integer> {
         deleteImages();
     }
 
-    private CycleRunner<CycleMetrics> cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
+    private FaultCycleRunner<CrashCycleMetrics> cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
         String jvm = options.withPlantedBug(
                 NodeProcess.FAST_START_JVM_FLAGS + " " + String.join(" ", smallSegments()), folder);
         PowerFailureCluster cluster = new PowerFailureCluster(
@@ -221,7 +221,7 @@ final class HuckCrash implements Callable<Integer> {
                 .toList();
     }
 
-    private CycleRunner<CycleMetrics> store(CrashKind kind) throws Exception {
+    private FaultCycleRunner<CrashCycleMetrics> store(CrashKind kind) throws Exception {
         Path log = folder.resolve("store");
         Files.createDirectories(log);
         List<String> flags = LogStoreProcesses.fastStartFlags(folder, name(backend));
@@ -236,7 +236,7 @@ final class HuckCrash implements Callable<Integer> {
     private void deleteImages() throws IOException {
         try (var files = Files.newDirectoryStream(folder, "huck-crash-*")) {
             for (Path file : files) {
-                if (OrphanedDisks.isOrphaned(file)) {
+                if (OrphanedLoopDeviceCleaner.isOrphaned(file)) {
                     ShutdownCleanup.deleteRunFolder(file);
                 }
             }

@@ -3,7 +3,7 @@ package dev.huck.system.crash;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.testkit.log.KilledWriter;
-import dev.huck.system.campaign.CycleRunner;
+import dev.huck.system.campaign.FaultCycleRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** Repeatedly kills a process that only modifies a log store, and checks the log after each kill. */
-final class LogStoreKillRunner implements CycleRunner<CycleMetrics> {
+final class LogStoreKillRunner implements FaultCycleRunner<CrashCycleMetrics> {
     private static final int MAX_CHANGES = 60;
 
     private final String backend;
@@ -41,7 +41,7 @@ final class LogStoreKillRunner implements CycleRunner<CycleMetrics> {
     public void start() {}
 
     @Override
-    public CycleMetrics run(int number, long seed) throws Exception {
+    public CrashCycleMetrics run(int number, long seed) throws Exception {
         long begin = System.nanoTime();
         Random random = new Random(seed);
         KilledWriter writer = new KilledWriter(
@@ -56,10 +56,10 @@ final class LogStoreKillRunner implements CycleRunner<CycleMetrics> {
             violations = 1;
             System.out.println("  " + e);
         }
-        return new CycleMetrics()
+        return new CrashCycleMetrics()
                 .with("cycle", number)
                 .with("lost", violations)
-                .with(CycleMetrics.VIOLATIONS, violations)
+                .with(CrashCycleMetrics.VIOLATIONS, violations)
                 .with("in-append", killedIn.equals("Append") ? 1 : 0)
                 .with("in-truncation", killedIn.equals("TruncateSuffix") ? 1 : 0)
                 .with("in-compaction", killedIn.equals("TruncatePrefix") || killedIn.equals("Shrink") ? 1 : 0)

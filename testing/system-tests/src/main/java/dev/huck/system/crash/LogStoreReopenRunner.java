@@ -3,7 +3,7 @@ package dev.huck.system.crash;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.system.campaign.CycleRunner;
+import dev.huck.system.campaign.FaultCycleRunner;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Measures how long a process takes to open a log of a million entries after the previous process was killed. */
-final class LogStoreReopenRunner implements CycleRunner<CycleMetrics> {
+final class LogStoreReopenRunner implements FaultCycleRunner<CrashCycleMetrics> {
     private static final int ENTRIES = 1_000_000;
     private static final int BATCH = 1_000;
     private static final int PAYLOAD_BYTES = 100;
@@ -69,7 +69,7 @@ final class LogStoreReopenRunner implements CycleRunner<CycleMetrics> {
     }
 
     @Override
-    public CycleMetrics run(int number, long seed) throws Exception {
+    public CrashCycleMetrics run(int number, long seed) throws Exception {
         long begin = System.nanoTime();
         Process process =
                 LogStoreProcesses.start(flags, LogStoreReopenRunner.class, backend, log.toString(), durability);
@@ -88,10 +88,10 @@ final class LogStoreReopenRunner implements CycleRunner<CycleMetrics> {
             System.out.println("  the last entry should be " + lastIndex + ", and is " + words[1]);
         }
         lastIndex = Long.parseLong(words[1]) + 1;
-        return new CycleMetrics()
+        return new CrashCycleMetrics()
                 .with("cycle", number)
                 .with("lost", missing)
-                .with(CycleMetrics.VIOLATIONS, missing == 0 ? 0 : 1)
+                .with(CrashCycleMetrics.VIOLATIONS, missing == 0 ? 0 : 1)
                 .with("open-ms", Long.parseLong(words[0]))
                 .with("cycle-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
     }

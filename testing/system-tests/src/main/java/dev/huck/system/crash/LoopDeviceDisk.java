@@ -32,20 +32,20 @@ final class LoopDeviceDisk implements AutoCloseable {
      * @throws IOException if the image cannot be created or mounted
      */
     static LoopDeviceDisk create(Path folder, int number, long bytes) throws IOException {
-        String name = OrphanedDisks.name(number);
+        String name = OrphanedLoopDeviceCleaner.name(number);
         LoopDeviceDisk disk = new LoopDeviceDisk(folder.resolve(name + ".img"), folder.resolve(name));
         Files.createDirectories(disk.mount);
         try (RandomAccessFile file = new RandomAccessFile(disk.image.toFile(), "rw")) {
             file.setLength(bytes);
         }
         // Reserves no blocks for root, as which the nodes run, so that a full disk is really full.
-        SystemCommand.run("mkfs.ext4", "-q", "-F", "-m", "0", disk.image.toString());
+        SystemProgramRunner.run("mkfs.ext4", "-q", "-F", "-m", "0", disk.image.toString());
         disk.mount();
         return disk;
     }
 
     private void mount() throws IOException {
-        SystemCommand.run("mount", "-o", "loop", image.toString(), mount.toString());
+        SystemProgramRunner.run("mount", "-o", "loop", image.toString(), mount.toString());
     }
 
     /** Returns the node's data directory on this disk. */
@@ -60,7 +60,7 @@ final class LoopDeviceDisk implements AutoCloseable {
 
     /** Remounts the disk, which replays the journal, and deletes the ballast file. No process may be using the disk. */
     void restorePower() throws IOException {
-        SystemCommand.run("umount", mount.toString());
+        SystemProgramRunner.run("umount", mount.toString());
         mount();
         Files.deleteIfExists(mount.resolve(BALLAST));
     }
@@ -69,7 +69,7 @@ final class LoopDeviceDisk implements AutoCloseable {
     void fill() throws IOException {
         Path ballast = mount.resolve(BALLAST);
         long preallocated = Files.getFileStore(mount).getUsableSpace() - BLOCKWISE_BALLAST_BYTES;
-        SystemCommand.run("fallocate", "-l", "" + preallocated, ballast.toString());
+        SystemProgramRunner.run("fallocate", "-l", "" + preallocated, ballast.toString());
         try (FileChannel file = FileChannel.open(ballast, StandardOpenOption.APPEND)) {
             ByteBuffer block = ByteBuffer.allocate(4096);
             while (true) {
@@ -99,7 +99,7 @@ final class LoopDeviceDisk implements AutoCloseable {
     /** Unmounts and deletes the disk. No process may be using the disk. */
     @Override
     public void close() throws IOException {
-        SystemCommand.run("umount", mount.toString());
+        SystemProgramRunner.run("umount", mount.toString());
         Files.delete(mount);
         Files.delete(image);
     }

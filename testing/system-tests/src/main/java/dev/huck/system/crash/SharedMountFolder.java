@@ -18,9 +18,9 @@ final class SharedMountFolder implements Closeable {
     }
 
     static SharedMountFolder create(Path parent) throws IOException {
-        Path folder = Files.createDirectories(parent.resolve(OrphanedDisks.name(0)));
-        SystemCommand.run("mount", "--bind", folder.toString(), folder.toString());
-        SystemCommand.run("mount", "--make-shared", folder.toString());
+        Path folder = Files.createDirectories(parent.resolve(OrphanedLoopDeviceCleaner.name(0)));
+        SystemProgramRunner.run("mount", "--bind", folder.toString(), folder.toString());
+        SystemProgramRunner.run("mount", "--make-shared", folder.toString());
         return new SharedMountFolder(folder);
     }
 
@@ -31,7 +31,7 @@ final class SharedMountFolder implements Closeable {
     /** Deletes the folder, in which no disk may still be mounted. */
     @Override
     public void close() throws IOException {
-        SystemCommand.run("umount", folder.toString());
+        SystemProgramRunner.run("umount", folder.toString());
         Files.delete(folder);
     }
 }

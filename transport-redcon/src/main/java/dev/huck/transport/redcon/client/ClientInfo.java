@@ -22,7 +22,8 @@ public final class ClientInfo {
     private volatile String libraryVersion = "";
     private volatile int protocol = 2;
     private volatile @Nullable Session session;
-    private volatile MovingNotifier.MovingEndpointType endpoint = MovingNotifier.MovingEndpointType.UNWANTED;
+    private volatile MovingPushMessageSender.MovingEndpointType endpoint =
+            MovingPushMessageSender.MovingEndpointType.UNWANTED;
 
     /** Not volatile: written once per read, and an outdated value does no harm. */
     private int partialCommandBytes;
@@ -100,11 +101,11 @@ public final class ClientInfo {
     }
 
     /** The kind of address that the client wants in a {@code MOVING} notification. */
-    MovingNotifier.MovingEndpointType endpoint() {
+    MovingPushMessageSender.MovingEndpointType endpoint() {
         return endpoint;
     }
 
-    void endpoint(MovingNotifier.MovingEndpointType value) {
+    void endpoint(MovingPushMessageSender.MovingEndpointType value) {
         endpoint = value;
     }
 

@@ -2,7 +2,7 @@ package dev.huck.transport.redcon.client;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.SharedBudget;
-import dev.huck.transport.redcon.io.OutputBudget;
+import dev.huck.transport.redcon.io.ClientOutputMemoryBudget;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +35,7 @@ public final class ClientRegistry {
     private final AtomicInteger reservedSlotsInUse = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
     private final SharedBudget inputBudget;
-    private final OutputBudget outputBudget;
+    private final ClientOutputMemoryBudget outputBudget;
     private final ConcurrentHashMap<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final ClientPause pause = new ClientPause();
     private volatile boolean stopped;
@@ -44,7 +44,7 @@ public final class ClientRegistry {
         this.maxClients = OpenFileLimit.maxClients(options.maxConnections(), 0);
         // The caller has already checked the memory budget against the heap size.
         this.inputBudget = new SharedBudget(options.memoryBudgetBytes());
-        this.outputBudget = new OutputBudget(options.memoryBudgetBytes());
+        this.outputBudget = new ClientOutputMemoryBudget(options.memoryBudgetBytes());
     }
 
     /** How many clients may be connected. */
@@ -147,7 +147,7 @@ public final class ClientRegistry {
     }
 
     /** The shared memory budget for unsent replies. */
-    public OutputBudget outputBudget() {
+    public ClientOutputMemoryBudget outputBudget() {
         return outputBudget;
     }
 }

@@ -23,7 +23,7 @@ final class ClientSubcommands {
         this.clients = clients;
     }
 
-    void declare(CommandRegistry.Builder<TransportCommands.TransportCommandHandler> table) {
+    void declare(CommandRegistry.Builder<RespConnectionCommands.TransportCommandHandler> table) {
         table.container("client", "Shows and manages client connections.", "while_full");
         table.add(
                 spec("caching", arity(2)).help("Refused, as there is no client-side caching.", "YES|NO"),
@@ -167,11 +167,12 @@ final class ClientSubcommands {
      * by default print a warning if it is refused.
      */
     private static void maintNotifications(RespDispatcher dispatcher, Command command) {
-        MovingNotifier.MovingEndpointType endpoint =
-                command.is(1, "on") ? MovingNotifier.MovingEndpointType.IP : MovingNotifier.MovingEndpointType.UNWANTED;
+        MovingPushMessageSender.MovingEndpointType endpoint = command.is(1, "on")
+                ? MovingPushMessageSender.MovingEndpointType.IP
+                : MovingPushMessageSender.MovingEndpointType.UNWANTED;
         for (int i = 2; i + 1 < command.count() && command.is(1, "on"); i += 2) {
             if (command.is(i, "moving-endpoint-type")) {
-                endpoint = MovingNotifier.MovingEndpointType.of(
+                endpoint = MovingPushMessageSender.MovingEndpointType.of(
                         command.string(i + 1).toLowerCase(Locale.ROOT));
             }
         }

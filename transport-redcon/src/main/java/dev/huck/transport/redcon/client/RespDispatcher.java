@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class RespDispatcher {
     private final RespConnection connection;
     private final Session session;
-    private final TransportCommands commands;
+    private final RespConnectionCommands commands;
     private final boolean isOverLimit;
 
     private final RefusedTransaction transaction = new RefusedTransaction();
@@ -31,7 +31,8 @@ public final class RespDispatcher {
      * @param isOverLimit whether the client is beyond the connection limit, and so may only use commands with the flag
      *     {@code while_full}
      */
-    public RespDispatcher(RespConnection connection, Session session, TransportCommands commands, boolean isOverLimit) {
+    public RespDispatcher(
+            RespConnection connection, Session session, RespConnectionCommands commands, boolean isOverLimit) {
         this.connection = connection;
         this.session = session;
         connection.whenErrorIsSent(session::sentError);
@@ -192,7 +193,7 @@ public final class RespDispatcher {
     void reset() {
         info().name("");
         info().protocol(2);
-        info().endpoint(MovingNotifier.MovingEndpointType.UNWANTED);
+        info().endpoint(MovingPushMessageSender.MovingEndpointType.UNWANTED);
         repliesOff = false;
         skipNext = false;
         transaction.end();

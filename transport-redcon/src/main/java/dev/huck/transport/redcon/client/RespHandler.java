@@ -6,8 +6,8 @@ import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.transport.redcon.io.IoThreads;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import dev.huck.transport.redcon.io.SocketErrors;
-import dev.huck.transport.redcon.resp.ProtocolException;
-import dev.huck.transport.redcon.resp.RequestDecoder;
+import dev.huck.transport.redcon.resp.RespProtocolException;
+import dev.huck.transport.redcon.resp.RespRequestDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -45,7 +45,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     /** Creates the handler that replaces this handler when another protocol takes over the connection. */
     private final Function<ConnectionTakeover, ChannelHandler> successor;
 
-    private final RequestDecoder decoder;
+    private final RespRequestDecoder decoder;
     private final long partialTimeoutNanos;
     private Runnable endOfBatch = () -> {};
 
@@ -92,7 +92,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         this.clients = clients;
         this.successor = successor;
         this.largeMessageExecutor = largeMessageExecutor;
-        this.decoder = new RequestDecoder(options.maxArguments(), options.maxCommandBytes());
+        this.decoder = new RespRequestDecoder(options.maxArguments(), options.maxCommandBytes());
         this.partialTimeoutNanos = options.partialCommandTimeout().toNanos();
     }
 
@@ -178,7 +178,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             }
             decoder.trim();
             account(decoder.heldBytes());
-        } catch (ProtocolException e) {
+        } catch (RespProtocolException e) {
             log.debug("closing client {}: its input is not valid RESP", connection.remote());
             end(e.reply());
         }
@@ -210,7 +210,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private @Nullable Command next() throws ProtocolException {
+    private @Nullable Command next() throws RespProtocolException {
         decoder.unauthenticated(!dispatcher.isLoggedIn());
         return decoder.next();
     }
@@ -266,9 +266,9 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         deferredInput.addFirst(in.retain());
         deferredBytes += in.readableBytes();
         connection.allocating(true);
-        largeMessageExecutor.run(context, decoder.copyWithCapacityFor(in.readableBytes()), room -> {
+        largeMessageExecutor.run(context, decoder.copyWithCapacityFor(in.readableBytes()), grownBuffer -> {
             if (!isDiscardingInput()) {
-                decoder.moveTo(room);
+                decoder.moveTo(grownBuffer);
             }
             connection.allocating(false);
         });

@@ -31,7 +31,7 @@ public final class ClientOutputBuffer {
     private final ClientSocket socket;
     private final SocketChannel channel;
     private final long maxUnreadBytes;
-    private final OutputBudget budget;
+    private final ClientOutputMemoryBudget budget;
 
     /** Bytes that were added and not yet accepted by the socket. */
     private final AtomicLong unsent = new AtomicLong();
@@ -73,7 +73,8 @@ public final class ClientOutputBuffer {
      * @param maxUnreadBytes the maximum number of bytes that the client may leave unread
      * @param budget the memory budget for the unread replies of all clients
      */
-    ClientOutputBuffer(ClientSocket socket, SocketChannel channel, long maxUnreadBytes, OutputBudget budget) {
+    ClientOutputBuffer(
+            ClientSocket socket, SocketChannel channel, long maxUnreadBytes, ClientOutputMemoryBudget budget) {
         this.socket = socket;
         this.channel = channel;
         this.maxUnreadBytes = maxUnreadBytes;

@@ -42,7 +42,7 @@ public final class ClientSocket {
      *
      * @param budget the memory budget for the unread replies of all clients
      */
-    public ClientSocket(SocketChannel channel, Options options, OutputBudget budget) {
+    public ClientSocket(SocketChannel channel, Options options, ClientOutputMemoryBudget budget) {
         this.channel = channel;
         this.remote = formatAddress(channel.remoteAddress());
         this.outbox = new ClientOutputBuffer(this, channel, options.maxOutputBytes(), budget);

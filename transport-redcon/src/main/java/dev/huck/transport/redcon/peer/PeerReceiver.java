@@ -135,12 +135,13 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
         int part = Math.min(in.readableBytes(), length - filled);
         if (filled + part > frame.length) {
             byte[] begun = frame;
-            int room = (int) Math.min(length, Math.max(filled + part, LargeMessageExecutor.grownLength(begun.length)));
-            if (room > LargeMessageExecutor.LARGE_BYTES) {
-                runOffThread(context, () -> Arrays.copyOf(begun, room), grown -> frame = grown);
+            int capacity =
+                    (int) Math.min(length, Math.max(filled + part, LargeMessageExecutor.grownLength(begun.length)));
+            if (capacity > LargeMessageExecutor.LARGE_BYTES) {
+                runOffThread(context, () -> Arrays.copyOf(begun, capacity), grown -> frame = grown);
                 return;
             }
-            frame = Arrays.copyOf(begun, room);
+            frame = Arrays.copyOf(begun, capacity);
         }
         in.readBytes(frame, filled, part);
         filled += part;

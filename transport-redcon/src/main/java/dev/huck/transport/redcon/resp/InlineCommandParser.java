@@ -32,9 +32,9 @@ final class InlineCommandParser {
      * Parses the command on one line.
      *
      * @return the command; null for an empty line
-     * @throws ProtocolException if a quote is not closed, or is followed by anything but whitespace
+     * @throws RespProtocolException if a quote is not closed, or is followed by anything but whitespace
      */
-    static @Nullable Command split(byte[] bytes, int start, int end) throws ProtocolException {
+    static @Nullable Command split(byte[] bytes, int start, int end) throws RespProtocolException {
         InlineCommandParser splitter = new InlineCommandParser(bytes, start, end);
         while (splitter.skipBlanks()) {
             splitter.word();
@@ -51,7 +51,7 @@ final class InlineCommandParser {
         return at < end;
     }
 
-    private void word() throws ProtocolException {
+    private void word() throws RespProtocolException {
         int start = length;
         boolean closed = false;
         while (!closed && at < end && !separates(line[at])) {
@@ -73,7 +73,7 @@ final class InlineCommandParser {
         bounds[filled++] = length;
     }
 
-    private void doubleQuoted() throws ProtocolException {
+    private void doubleQuoted() throws RespProtocolException {
         while (at < end) {
             byte next = line[at++];
             if (next == '"') {
@@ -104,7 +104,7 @@ final class InlineCommandParser {
         };
     }
 
-    private void singleQuoted() throws ProtocolException {
+    private void singleQuoted() throws RespProtocolException {
         while (at < end) {
             byte next = line[at++];
             if (next == '\'') {
@@ -119,14 +119,14 @@ final class InlineCommandParser {
         throw unbalanced();
     }
 
-    private void closeQuote() throws ProtocolException {
+    private void closeQuote() throws RespProtocolException {
         if (at < end && !isBlank(line[at])) {
             throw unbalanced();
         }
     }
 
-    private static ProtocolException unbalanced() {
-        return new ProtocolException("unbalanced quotes in request");
+    private static RespProtocolException unbalanced() {
+        return new RespProtocolException("unbalanced quotes in request");
     }
 
     /** Whitespace as defined by C's {@code isspace}. */

@@ -40,7 +40,7 @@ public final class ReplyBuffer implements ReplySink {
     private static final byte[] FALSE = ascii("#f\r\n");
 
     private final long limit;
-    private final LongSupplier room;
+    private final LongSupplier capacity;
     private byte[] bytes = EMPTY;
     private int length;
 
@@ -76,11 +76,11 @@ public final class ReplyBuffer implements ReplySink {
      * Creates an empty buffer.
      *
      * @param limit maximum bytes between two flushes, without long replies
-     * @param room returns the number of bytes for which there is memory, including large replies
+     * @param capacity returns the number of bytes for which there is memory, including large replies
      */
-    public ReplyBuffer(long limit, LongSupplier room) {
+    public ReplyBuffer(long limit, LongSupplier capacity) {
         this.limit = Math.min(limit, MAX_ARRAY_LENGTH);
-        this.room = room;
+        this.capacity = capacity;
     }
 
     /** Sets the protocol version of the following replies. */
@@ -418,7 +418,7 @@ public final class ReplyBuffer implements ReplySink {
 
     /** The number of bytes for which there is memory, less a reserve for the replies that follow a large reply. */
     private long availableBytes() {
-        return Math.min(room.getAsLong(), MAX_ARRAY_LENGTH) - RETAINED_CAPACITY;
+        return Math.min(capacity.getAsLong(), MAX_ARRAY_LENGTH) - RETAINED_CAPACITY;
     }
 
     private static String noMemory(String size) {

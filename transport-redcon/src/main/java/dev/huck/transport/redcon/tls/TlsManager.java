@@ -2,7 +2,7 @@ package dev.huck.transport.redcon.tls;
 
 import dev.huck.raft.api.Options;
 import dev.huck.transport.redcon.io.ClientSocket;
-import dev.huck.transport.redcon.io.LogRateLimiter;
+import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -55,7 +55,7 @@ public final class TlsManager implements AutoCloseable {
             Executors.newSingleThreadExecutor(daemonThreads("huck-tls-clients"));
     private final ScheduledExecutorService reloader =
             Executors.newSingleThreadScheduledExecutor(daemonThreads("huck-certificates"));
-    private final LogRateLimiter logLimiter = new LogRateLimiter();
+    private final LogMessageRateLimiter logLimiter = new LogMessageRateLimiter();
 
     private volatile TlsContexts contexts;
 

@@ -16,66 +16,66 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InlineCommandParserTest {
 
     @Test
-    void wordsAreSeparatedByBlanks() throws ProtocolException {
+    void wordsAreSeparatedByBlanks() throws RespProtocolException {
         assertEquals(List.of("set", "a", "b"), split(" set\t a  b \r"));
     }
 
     @Test
-    void doubleQuotesSupportEscapes() throws ProtocolException {
+    void doubleQuotesSupportEscapes() throws RespProtocolException {
         assertEquals(List.of("a", "\n\r\t\b\u0007\\\"q"), split("a \"\\n\\r\\t\\b\\a\\\\\\\"\\q\""));
     }
 
     @Test
-    void hexadecimalEscapesGiveAnyByte() throws ProtocolException {
+    void hexadecimalEscapesGiveAnyByte() throws RespProtocolException {
         assertEquals(List.of("a", "\u0000\u00ff\u00ab"), split("a \"\\x00\\xff\\xAb\""));
     }
 
     @Test
-    void incompleteHexEscapeIsTakenLiterally() throws ProtocolException {
+    void incompleteHexEscapeIsTakenLiterally() throws RespProtocolException {
         assertEquals(List.of("a", "xzz", "x1"), split("a \"\\xzz\" \"\\x1\""));
     }
 
     @Test
-    void singleQuotesSupportOnlyTheQuoteEscape() throws ProtocolException {
+    void singleQuotesSupportOnlyTheQuoteEscape() throws RespProtocolException {
         assertEquals(List.of("a", "\\n'"), split("a '\\n\\''"));
     }
 
     @Test
-    void emptyQuotesAreAnEmptyWord() throws ProtocolException {
+    void emptyQuotesAreAnEmptyWord() throws RespProtocolException {
         assertEquals(List.of("a", "", ""), split("a \"\" ''"));
     }
 
     @Test
-    void quoteMayOpenInsideAWord() throws ProtocolException {
+    void quoteMayOpenInsideAWord() throws RespProtocolException {
         assertEquals(List.of("abc d"), split("ab\"c d\""));
     }
 
     @Test
-    void lineWithAThousandWordsIsParsed() throws ProtocolException {
+    void lineWithAThousandWordsIsParsed() throws RespProtocolException {
         assertEquals(1000, split("w ".repeat(1000)).size());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "\t \r"})
-    void blankLineIsNotACommand(String line) throws ProtocolException {
+    void blankLineIsNotACommand(String line) throws RespProtocolException {
         assertNull(InlineCommandParser.split(line.getBytes(ISO_8859_1), 0, line.length()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a \"b", "a 'b", "a \"b\"c", "a 'b'c", "a \"b\\\"", "\"\\x0", "'a\\'", "\"a\\"})
     void unbalancedQuotesAreRefused(String line) {
-        ProtocolException refused = assertThrows(ProtocolException.class, () -> split(line));
+        RespProtocolException refused = assertThrows(RespProtocolException.class, () -> split(line));
         assertEquals("ERR Protocol error: unbalanced quotes in request", refused.reply());
     }
 
     @Test
-    void onlyTheGivenByteRangeIsParsed() throws ProtocolException {
+    void onlyTheGivenByteRangeIsParsed() throws RespProtocolException {
         byte[] bytes = "\"ping\"".getBytes(ISO_8859_1);
         Command command = InlineCommandParser.split(bytes, 1, 5);
         assertArrayEquals(new Object[] {"ping", 0}, new Object[] {command.name(), command.count()});
     }
 
-    private static List<String> split(String line) throws ProtocolException {
+    private static List<String> split(String line) throws RespProtocolException {
         Command command = InlineCommandParser.split(line.getBytes(ISO_8859_1), 0, line.length());
         List<String> words = new ArrayList<>();
         words.add(command.typedName());

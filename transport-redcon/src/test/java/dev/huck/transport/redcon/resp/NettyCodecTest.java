@@ -49,7 +49,7 @@ class NettyCodecTest {
             new RedisArrayAggregator(1 << 20, 16));
 
     @Test
-    void requestsAreDecodedWhereverTheyAreSplit() throws ProtocolException {
+    void requestsAreDecodedWhereverTheyAreSplit() throws RespProtocolException {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             List<List<String>> commands = new ArrayList<>();
@@ -57,7 +57,7 @@ class NettyCodecTest {
             for (int i = random.nextInt(5); i >= 0; i--) {
                 stream.writeBytes(request(random, commands));
             }
-            RequestDecoder decoder = new RequestDecoder(1 << 20, 64 << 20);
+            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20);
             for (int cut = 0; cut <= stream.writerIndex(); cut++) {
                 assertEquals(commands, decode(decoder, halves(stream, cut)), "seed " + seed + ", split at " + cut);
             }
@@ -83,12 +83,12 @@ class NettyCodecTest {
     }
 
     @Test
-    void largeValuesAreDecodedFromSingleBytes() throws ProtocolException {
+    void largeValuesAreDecodedFromSingleBytes() throws RespProtocolException {
         for (int length : new int[] {64 << 10, ReplyBuffer.LARGE_REPLY_BYTES + 1}) {
             String value = "x".repeat(length);
 
             ByteBuf request = encode(new ArrayRedisMessage(List.of(bulk("echo"), bulk(value))));
-            RequestDecoder decoder = new RequestDecoder(1 << 20, 64 << 20);
+            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20);
             assertEquals(List.of(List.of("echo", value)), decode(decoder, singleBytes(request)));
 
             ReplyBuffer buffer = new ReplyBuffer(64 << 20, () -> Long.MAX_VALUE);
@@ -241,7 +241,8 @@ class NettyCodecTest {
         return replies;
     }
 
-    private static List<List<String>> decode(RequestDecoder decoder, List<ByteBuf> pieces) throws ProtocolException {
+    private static List<List<String>> decode(RespRequestDecoder decoder, List<ByteBuf> pieces)
+            throws RespProtocolException {
         List<List<String>> commands = new ArrayList<>();
         for (ByteBuf piece : pieces) {
             decoder.append(piece);

@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReplyBufferTest {
-    private long room = 8 << 20;
-    private final ReplyBuffer buffer = new ReplyBuffer(1 << 20, () -> room);
+    private long capacity = 8 << 20;
+    private final ReplyBuffer buffer = new ReplyBuffer(1 << 20, () -> capacity);
 
     @Test
     void everyReplyTypeIsEncodedCorrectlyInResp2() {
@@ -153,7 +153,7 @@ class ReplyBufferTest {
 
     @Test
     void stringWithoutMemoryIsReplacedByAnError() {
-        room = 2 << 20;
+        capacity = 2 << 20;
         buffer.array(2);
         buffer.bulk(new byte[3 << 20]);
         buffer.ok();
@@ -168,14 +168,14 @@ class ReplyBufferTest {
     void largeAggregateIsWrittenIfMemoryAllowsAndElseBecomesOneError() {
         for (boolean resp3 : new boolean[] {false, true}) {
             buffer.resp3(resp3);
-            room = 8 << 20;
+            capacity = 8 << 20;
             many(3_000);
             buffer.ok();
             String whole = written();
             assertTrue(whole.length() > 3_000_000 && whole.endsWith("-ERR inside\r\n+OK\r\n"));
             assertFalse(buffer.overflowed());
 
-            room = 2 << 20;
+            capacity = 2 << 20;
             buffer.integer(1);
             many(3_000);
             buffer.integer(2);
@@ -209,7 +209,7 @@ class ReplyBufferTest {
 
     @Test
     void pushMessageIsNeverReplacedByAnError() {
-        room = 2 << 20;
+        capacity = 2 << 20;
         buffer.push(1);
         buffer.bulk(new byte[3 << 20]);
         assertTrue(buffer.length() > 3 << 20);

@@ -92,7 +92,7 @@ class RespDecoderFuzzTest {
     /** Returns the decoded commands, followed by the error if there was one. */
     private List<String> decode(boolean isUnauthenticated, List<String> pieces) {
         List<String> decoded = new ArrayList<>();
-        RequestDecoder decoder = new RequestDecoder(20, MAX_COMMAND_BYTES);
+        RespRequestDecoder decoder = new RespRequestDecoder(20, MAX_COMMAND_BYTES);
         decoder.unauthenticated(isUnauthenticated);
         try {
             for (String piece : pieces) {
@@ -109,13 +109,13 @@ class RespDecoderFuzzTest {
                         decoder.heldBytes() <= 4 * (MAX_COMMAND_BYTES + 40 + longestLine(piece)),
                         "holds " + decoder.heldBytes());
             }
-        } catch (ProtocolException e) {
+        } catch (RespProtocolException e) {
             decoded.add(e.reply());
         }
         return decoded;
     }
 
-    /** An inline command has its own limit, {@link RequestDecoder#MAX_LINE_BYTES}. */
+    /** An inline command has its own limit, {@link RespRequestDecoder#MAX_LINE_BYTES}. */
     private static int longestLine(String piece) {
         return Math.max(piece.length(), 4000);
     }

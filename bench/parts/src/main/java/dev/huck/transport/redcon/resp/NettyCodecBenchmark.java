@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.resp;
 
-import dev.huck.bench.parts.SetWorkload;
+import dev.huck.bench.parts.SetCommandWorkload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,7 +28,7 @@ import org.openjdk.jmh.infra.Blackhole;
  * netty-codec-redis, configured as its documentation recommends.
  */
 @State(Scope.Thread)
-@OperationsPerInvocation(SetWorkload.BATCH_SIZE)
+@OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
 public class NettyCodecBenchmark {
     private final DiscardingSocket socket = new DiscardingSocket();
     private final EmbeddedChannel channel = new EmbeddedChannel(
@@ -38,11 +38,11 @@ public class NettyCodecBenchmark {
             new RedisBulkStringAggregator(),
             new RedisArrayAggregator(1 << 20, 1));
     private final ByteBuf read;
-    private final byte[] value = SetWorkload.value();
+    private final byte[] value = SetCommandWorkload.value();
 
     /** Puts the requests in a direct buffer, like the buffer of a socket. */
     public NettyCodecBenchmark() {
-        byte[] pipeline = SetWorkload.pipeline();
+        byte[] pipeline = SetCommandWorkload.pipeline();
         read = Unpooled.wrappedBuffer(
                 ByteBuffer.allocateDirect(pipeline.length).put(pipeline).flip());
     }
@@ -60,7 +60,7 @@ public class NettyCodecBenchmark {
     /** Encodes the replies to a pipeline of SETs. */
     @Benchmark
     public int ok() {
-        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
+        for (int i = 0; i < SetCommandWorkload.BATCH_SIZE; i++) {
             write(FixedRedisMessagePool.INSTANCE.getSimpleString(RedisReplyKey.OK));
         }
         return socket.flushed();
@@ -69,7 +69,7 @@ public class NettyCodecBenchmark {
     /** Encodes the replies to a pipeline of GETs. */
     @Benchmark
     public int value() {
-        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
+        for (int i = 0; i < SetCommandWorkload.BATCH_SIZE; i++) {
             write(new FullBulkStringRedisMessage(Unpooled.wrappedBuffer(value)));
         }
         return socket.flushed();

@@ -5,9 +5,9 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbException;
-import dev.huck.example.clone.store.AccessStats;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.KeyAccessStats;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -153,9 +153,9 @@ public final class DumpRestoreCommands {
         if (database.settings().policy().tracksAccess) {
             boolean isByFrequency = database.settings().policy().isLfu;
             long idle = isByFrequency ? 0 : Math.min(Math.max(0, options.idleSeconds), now / 1_000);
-            AccessStats.AccessRecord use = isByFrequency && options.frequency != NOT_GIVEN
-                    ? new AccessStats.AccessRecord(now, (int) options.frequency)
-                    : AccessStats.AccessRecord.first(now - 1_000 * idle);
+            KeyAccessStats.AccessRecord use = isByFrequency && options.frequency != NOT_GIVEN
+                    ? new KeyAccessStats.AccessRecord(now, (int) options.frequency)
+                    : KeyAccessStats.AccessRecord.first(now - 1_000 * idle);
             database.open(database.selected()).accessStats.put(key, use);
         }
     }

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.btree.PrefixRange;
-import dev.huck.example.clone.btree.ReadableTree;
+import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.command.stream.ConsumerGroup;
 import dev.huck.example.clone.command.stream.StreamEntry;
 import dev.huck.example.clone.command.stream.StreamId;
@@ -12,7 +12,7 @@ import dev.huck.example.clone.rdb.RdbStream.RdbConsumerGroup;
 import dev.huck.example.clone.rdb.RdbStream.RdbPendingEntry;
 import dev.huck.example.clone.rdb.RdbStream.RdbStreamEntry;
 import dev.huck.example.clone.rdb.RdbStreamId;
-import dev.huck.example.clone.store.CollectionStore;
+import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.StoredValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ final class RdbStreamConverter {
     private RdbStreamConverter() {}
 
     /** Creates a stream from RDB data, and returns the content to store at its key. */
-    static byte[] store(RdbStream data, CollectionStore elements) {
+    static byte[] store(RdbStream data, CollectionElementStore elements) {
         StreamValue stream = StreamValue.create(elements);
         data.entries().forEach(entry -> stream.append(new StreamEntry(id(entry.id()), entry.words())));
         stream.setHistory(id(data.last()), data.added(), id(data.maxDeleted()));
@@ -41,11 +41,11 @@ final class RdbStreamConverter {
     }
 
     /** Reads a whole stream. This method works on a copy, because the stream classes can't read a captured view. */
-    static RdbStream load(StoredValue value, ReadableTree elements) {
-        CollectionStore own = new CollectionStore();
+    static RdbStream load(StoredValue value, ReadableBTree elements) {
+        CollectionElementStore own = new CollectionElementStore();
         long collection = own.create();
-        PrefixRange copy = own.collection(collection);
-        CollectionStore.visit(elements, value.collection(), (key, marked, bytes, offset, length) -> {
+        BTreePrefixView copy = own.collection(collection);
+        CollectionElementStore.visit(elements, value.collection(), (key, marked, bytes, offset, length) -> {
             copy.put(key, Arrays.copyOfRange(bytes, offset, offset + length));
             return true;
         });

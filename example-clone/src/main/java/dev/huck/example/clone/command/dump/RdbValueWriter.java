@@ -1,12 +1,12 @@
 package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.ReadableTree;
+import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.rdb.RdbOutput;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
-import dev.huck.example.clone.store.CollectionStore;
+import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.ListChunk;
 import dev.huck.example.clone.store.ListHeader;
 import dev.huck.example.clone.store.PackedFields;
@@ -33,20 +33,21 @@ final class RdbValueWriter {
      *
      * @param elements the live or captured entries of all collections
      */
-    static void write(StoredValue value, ReadableTree elements, RdbOutput out) {
+    static void write(StoredValue value, ReadableBTree elements, RdbOutput out) {
         switch (value.kind()) {
             case STRING -> out.string(value.content());
             case LIST -> {
                 long size = ListHeader.of(value.content()).size();
                 out.number(size);
-                CollectionStore.visit(elements, value.collection(), ListChunk.elementVisitor(0, size, out::string));
+                CollectionElementStore.visit(
+                        elements, value.collection(), ListChunk.elementVisitor(0, size, out::string));
             }
             case HASH, SET, ZSET -> fields(value, elements, out);
             case STREAM -> RdbStreamWriter.write(RdbStreamConverter.load(value, elements), out);
         }
     }
 
-    private static void fields(StoredValue value, ReadableTree elements, RdbOutput out) {
+    private static void fields(StoredValue value, ReadableBTree elements, RdbOutput out) {
         StoredValue.DataType kind = value.kind();
         CopyOnWriteBTree.EntryVisitor writer = (field, marked, bytes, offset, length) -> {
             out.string(field);
@@ -64,8 +65,9 @@ final class RdbValueWriter {
             return;
         }
         // Part 0 of the collection holds the fields. A sorted set holds each member a second time in part 1.
-        out.number(CollectionStore.size(elements, value.collection()) / (kind == StoredValue.DataType.ZSET ? 2 : 1));
-        CollectionStore.visit(
+        out.number(CollectionElementStore.size(elements, value.collection())
+                / (kind == StoredValue.DataType.ZSET ? 2 : 1));
+        CollectionElementStore.visit(
                 elements,
                 value.collection(),
                 (key, marked, bytes, offset, length) -> key[0] == 0

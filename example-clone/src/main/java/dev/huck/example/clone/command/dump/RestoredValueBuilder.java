@@ -4,9 +4,9 @@ import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.example.clone.rdb.RdbException;
 import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbValueSink;
-import dev.huck.example.clone.store.CollectionStore;
+import dev.huck.example.clone.store.CollectionElementStore;
+import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.FieldMap;
 import dev.huck.example.clone.store.ListValue;
 import dev.huck.example.clone.store.StoredValue;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class RestoredValueBuilder implements RdbValueSink {
     private static final byte[] NOTHING = {};
 
-    private final CollectionStore elements;
-    private final FieldMap fields;
+    private final CollectionElementStore elements;
+    private final CollectionFieldMap fields;
     private final SortedSetValue members;
     private @Nullable ListValue list;
     private StoredValue.@Nullable DataType kind;
     /** The content of the value, if it is a string or a stream. */
     private byte[] content = NOTHING;
 
-    RestoredValueBuilder(CollectionStore elements) {
+    RestoredValueBuilder(CollectionElementStore elements) {
         this.elements = elements;
-        fields = FieldMap.create(elements);
+        fields = CollectionFieldMap.create(elements);
         members = new SortedSetValue(elements, fields);
     }
 

@@ -6,9 +6,9 @@ import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.command.zset.SortedSetCommands;
 import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.example.clone.command.zset.SortedSetValue.ScoredMember;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.IndexRange;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
@@ -105,7 +105,7 @@ public final class GeoSearchCommands {
         if (center == null || area == null) {
             return found;
         }
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         long enough = query.any ? query.count : Long.MAX_VALUE;
         for (GeohashCell cell : area.cells(center)) {
             long end = rank(members, cell.endScore());

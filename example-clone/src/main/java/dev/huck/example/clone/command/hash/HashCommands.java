@@ -7,8 +7,8 @@ import dev.huck.example.clone.command.string.CounterCommands;
 import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.support.RandomSampler;
 import dev.huck.example.clone.command.support.ReplyHelpers;
+import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -110,7 +110,7 @@ public final class HashCommands {
     private long set(WriteContext context, Command command) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        FieldMap hash = database.fields(old, KIND);
+        CollectionFieldMap hash = database.fields(old, KIND);
         long added = 0;
         for (int i = 1; i < command.count(); i += 2) {
             added += hash.put(command.bytes(i), command.bytes(i + 1)) == null ? 1 : 0;
@@ -170,7 +170,7 @@ public final class HashCommands {
     private void hdel(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        FieldMap hash = database.fields(old, KIND);
+        CollectionFieldMap hash = database.fields(old, KIND);
         long removed = 0;
         for (int i = 1; i < command.count(); i++) {
             removed += hash.remove(command.bytes(i)) == null ? 0 : 1;
@@ -187,7 +187,7 @@ public final class HashCommands {
     }
 
     private void hmget(ReadContext context, Command command, Reply reply) {
-        FieldMap hash = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
         reply.array(command.count() - 1);
         for (int i = 1; i < command.count(); i++) {
             ReplyHelpers.bulkOrNil(reply, hash.get(command.bytes(i)));
@@ -209,7 +209,7 @@ public final class HashCommands {
     }
 
     private void hgetall(ReadContext context, Command command, Reply reply) {
-        FieldMap hash = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
         reply.map((int) hash.size());
         hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
             reply.bulk(field);
@@ -219,7 +219,7 @@ public final class HashCommands {
     }
 
     private void hkeys(ReadContext context, Command command, Reply reply) {
-        FieldMap hash = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
         reply.array((int) hash.size());
         hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
             reply.bulk(field);
@@ -228,7 +228,7 @@ public final class HashCommands {
     }
 
     private void hvals(ReadContext context, Command command, Reply reply) {
-        FieldMap hash = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
         reply.array((int) hash.size());
         hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
             reply.bulk(bytes, offset, length);
@@ -237,7 +237,7 @@ public final class HashCommands {
     }
 
     private void hrandfield(ReadContext context, Command command, Reply reply) {
-        FieldMap hash = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
         RandomSampler.write(
                 context,
                 command,

@@ -6,8 +6,8 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.command.blocking.PopRedelivery;
 import dev.huck.example.clone.command.support.KeyPattern;
 import dev.huck.example.clone.command.support.ReplyHelpers;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -102,8 +102,8 @@ public final class KeyspaceCommands {
         List<byte[]> found = new ArrayList<>();
         // Only a transaction or script limits the memory of KEYS, because there every node would run out of memory. A
         // plain KEYS had no limit in the first release.
-        MemoryGuard.AllocationCounter allocations =
-                (context instanceof WriteContext ? database.memoryGuard() : MemoryGuard.UNLIMITED).newCounter();
+        CommandHeapGuard.AllocationCounter allocations =
+                (context instanceof WriteContext ? database.memoryGuard() : CommandHeapGuard.UNLIMITED).newCounter();
         database.visit(context, pattern.first(), (key, kind) -> {
             if (pattern.matches(key)) {
                 found.add(allocations.add(key));

@@ -3,10 +3,10 @@ package dev.huck.example.clone.command.key;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.store.AccessStats;
+import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.FieldMap;
+import dev.huck.example.clone.store.KeyAccessStats;
 import dev.huck.example.clone.store.PackedFields;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -74,7 +74,7 @@ public final class ObjectCommands {
     }
 
     private void frequency(ReadContext context, byte[] key, StoredValue value, Reply reply) {
-        AccessStats.AccessRecord use = database.accessOf(key);
+        KeyAccessStats.AccessRecord use = database.accessOf(key);
         if (use == null || !database.settings().policy().isLfu) {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + POLICY_SWITCH_NOTE);
@@ -87,7 +87,7 @@ public final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is selected, idle time not tracked." + POLICY_SWITCH_NOTE);
         }
-        AccessStats.AccessRecord use = database.accessOf(key);
+        KeyAccessStats.AccessRecord use = database.accessOf(key);
         reply.integer(use == null ? 0 : Math.max(0, ExpiryIndex.now(context) - use.millis()) / 1000);
     }
 
@@ -133,7 +133,7 @@ public final class ObjectCommands {
     }
 
     private boolean allFieldsMatch(byte[] content, int maxFields, CopyOnWriteBTree.EntryVisitor condition) {
-        FieldMap fields = FieldMap.of(database.elements(), content);
+        CollectionFieldMap fields = CollectionFieldMap.of(database.elements(), content);
         boolean[] all = {fields.size() <= maxFields};
         if (all[0]) {
             fields.visit(new byte[0], (field, marked, bytes, offset, length) -> {

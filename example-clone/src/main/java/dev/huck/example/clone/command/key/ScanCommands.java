@@ -3,8 +3,8 @@ package dev.huck.example.clone.command.key;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.zset.ScoreCodec;
+import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -80,7 +80,7 @@ public final class ScanCommands {
     /** Scans the elements of one collection. As in Redis, a small collection is returned in a single page. */
     private void scan(ReadContext context, Command command, Reply reply, StoredValue.DataType kind) {
         StoredValue value = database.find(context, command.bytes(0));
-        FieldMap fields = database.fields(value, kind);
+        CollectionFieldMap fields = database.fields(value, kind);
         ScanOptions asked = value == null ? ScanOptions.of(Command.of("", "0"), 0) : ScanOptions.of(command, 1);
         boolean isPacked = fields.collection() == StoredValue.NO_COLLECTION;
         ScanOptions options = isPacked ? asked.withoutPaging() : asked;

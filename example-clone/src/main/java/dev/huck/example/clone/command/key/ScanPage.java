@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.key;
 
-import dev.huck.example.clone.store.MemoryGuard;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.util.ArrayList;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class ScanPage {
     private final ScanOptions options;
     private final List<byte[]> found = new ArrayList<>();
-    private final MemoryGuard.AllocationCounter allocations;
+    private final CommandHeapGuard.AllocationCounter allocations;
     private long left;
     private byte @Nullable [] next;
 
-    ScanPage(ScanOptions options, MemoryGuard.AllocationCounter allocations) {
+    ScanPage(ScanOptions options, CommandHeapGuard.AllocationCounter allocations) {
         this.allocations = allocations;
         this.options = options;
         left = options.count();

@@ -6,12 +6,12 @@ import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.support.ReplyHelpers;
 import dev.huck.example.clone.command.zset.SortedSetCommands;
 import dev.huck.example.clone.command.zset.SortedSetValue;
+import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.FieldMap;
 import dev.huck.example.clone.store.IndexRange;
 import dev.huck.example.clone.store.ListValue;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -153,7 +153,7 @@ public final class SortCommand {
         SortOptions options = SortOptions.of(command, true);
         List<byte[]> sorted = sorted(context, command.bytes(0), options);
         // The reply counts toward the memory limit too, because every node caches the reply for a client session.
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         List<byte @Nullable []> found = new ArrayList<>();
         sorted.forEach(element -> results(context, element, options, result -> {
             allocations.add(result == null ? 0 : result.length);
@@ -198,7 +198,7 @@ public final class SortCommand {
             return options.limited(elements);
         }
         List<SortItem> items = new ArrayList<>(elements.size());
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (byte[] element : elements) {
             byte[] by = options.by == null ? element : options.by.find(database, context, element);
             allocations.add(by == null || options.by == null ? 0 : by.length);
@@ -224,9 +224,9 @@ public final class SortCommand {
         };
     }
 
-    private List<byte[]> members(FieldMap set) {
+    private List<byte[]> members(CollectionFieldMap set) {
         List<byte[]> members = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         set.visit(EMPTY, (member, marked, bytes, offset, length) -> members.add(allocations.add(member)));
         return members;
     }

@@ -7,7 +7,7 @@ import dev.huck.example.clone.command.blocking.BlockingPops;
 import dev.huck.example.clone.command.blocking.MultiPopArguments;
 import dev.huck.example.clone.command.blocking.MultiPopHandlers;
 import dev.huck.example.clone.command.blocking.PopRedelivery;
-import dev.huck.example.clone.command.blocking.PushBackCommand;
+import dev.huck.example.clone.command.blocking.RequeueUndeliveredPopCommand;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.IndexRange;
 import dev.huck.example.clone.store.ListValue;
@@ -33,8 +33,8 @@ public final class ListMoveAndPopCommands {
     private final ListCommands lists;
     private final ReadyKeys readyKeys;
     private final BlockingPops blocking;
-    private final PushBackCommand pushBackLeft;
-    private final PushBackCommand pushBackRight;
+    private final RequeueUndeliveredPopCommand pushBackLeft;
+    private final RequeueUndeliveredPopCommand pushBackRight;
 
     public ListMoveAndPopCommands(
             Database database, ListCommands lists, ReadyKeys readyKeys, PopRedelivery redelivery) {
@@ -46,8 +46,8 @@ public final class ListMoveAndPopCommands {
         pushBackRight = pushBackCommand(redelivery, "rpush-back", false);
     }
 
-    private PushBackCommand pushBackCommand(PopRedelivery redelivery, String name, boolean atLeft) {
-        return new PushBackCommand(database, redelivery, name, (context, key, old, elements) -> {
+    private RequeueUndeliveredPopCommand pushBackCommand(PopRedelivery redelivery, String name, boolean atLeft) {
+        return new RequeueUndeliveredPopCommand(database, redelivery, name, (context, key, old, elements) -> {
             ListValue list = old == null ? database.newList() : database.list(old);
             elements.forEach(element -> list.push(element, atLeft));
             lists.store(context, key, old, list);

@@ -3,11 +3,11 @@ package dev.huck.example.clone.command.memory;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.NumericArguments;
-import dev.huck.example.clone.store.AccessStats.AccessRecord;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.RecentReads;
+import dev.huck.example.clone.store.KeyAccessStats.AccessRecord;
+import dev.huck.example.clone.store.RecentlyReadKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicatedSettings.EvictionPolicy;
 import dev.huck.raft.api.Command;
@@ -49,7 +49,7 @@ public final class KeyEvictor {
 
     public void declare(CommandTable.Builder table) {
         table.group("server");
-        table.write(RecentReads.COMMAND, atLeast(3), this::recordReads, spec -> spec.flags("internal", "admin")
+        table.write(RecentlyReadKeys.COMMAND, atLeast(3), this::recordReads, spec -> spec.flags("internal", "admin")
                 .check(KeyEvictor::checkReads)
                 .help("Notes the keys that a node's clients have read; not for clients.", "db key count ..."));
     }
@@ -241,7 +241,7 @@ public final class KeyEvictor {
         }
         for (int i = 0; i < reads.count(); i += 3) {
             NumericArguments.database(reads, i);
-            if (reads.integer(i + 2) < 1 || reads.integer(i + 2) > RecentReads.MAX_READS_PER_KEY) {
+            if (reads.integer(i + 2) < 1 || reads.integer(i + 2) > RecentlyReadKeys.MAX_READS_PER_KEY) {
                 throw CommandException.syntax();
             }
         }

@@ -3,8 +3,8 @@ package dev.huck.example.clone.command.script;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -26,9 +26,9 @@ import java.util.List;
 final class FunctionCommands {
     private final ScriptCommands scripts;
     private final FunctionRegistry libraries;
-    private final MemoryGuard memoryGuard;
+    private final CommandHeapGuard memoryGuard;
 
-    FunctionCommands(ScriptCommands scripts, FunctionRegistry libraries, MemoryGuard memoryGuard) {
+    FunctionCommands(ScriptCommands scripts, FunctionRegistry libraries, CommandHeapGuard memoryGuard) {
         this.memoryGuard = memoryGuard;
         this.scripts = scripts;
         this.libraries = libraries;

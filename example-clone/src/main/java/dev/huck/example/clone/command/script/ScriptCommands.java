@@ -39,7 +39,7 @@ public final class ScriptCommands {
     private final CommandTable common;
     private final ReadyKeys readyKeys;
     private final KeyEvictor eviction;
-    private final ScriptCache cache = new ScriptCache();
+    private final ReplicatedScriptCache cache = new ReplicatedScriptCache();
     private final FunctionRegistry libraries = new FunctionRegistry();
     private final ScriptAcl user = new ScriptAcl();
     private CommandTable commands = CommandTable.EMPTY;
@@ -180,7 +180,7 @@ public final class ScriptCommands {
             }
         } else {
             byte[] source = command.bytes(0);
-            script = new Script(ScriptCache.name(source), source);
+            script = new Script(ReplicatedScriptCache.name(source), source);
         }
         ScriptShebang header = ScriptShebang.of(script.source());
         Script code = new Script(script.name(), header.code());
@@ -241,7 +241,7 @@ public final class ScriptCommands {
 
     private static Script code(byte[] library) {
         return new Script(
-                ScriptCache.name(library),
+                ReplicatedScriptCache.name(library),
                 FunctionLibrary.LibraryHeader.of(library).code());
     }
 
@@ -258,7 +258,7 @@ public final class ScriptCommands {
     private void load(WriteContext context, Command command, Reply reply) throws IOException {
         CommandVersionGate.requireScripts(context.version(), command);
         byte[] source = command.bytes(1);
-        Script script = new Script(ScriptCache.name(source), source);
+        Script script = new Script(ReplicatedScriptCache.name(source), source);
         engine().check(new Script(script.name(), ScriptShebang.of(source).code()));
         cache.load(script);
         reply.text(script.name());
@@ -279,7 +279,7 @@ public final class ScriptCommands {
     }
 
     /** A copy of the cached scripts and the function libraries, for a snapshot. */
-    public record CapturedScripts(ScriptCache.CapturedScriptCache cache, List<byte[]> libraries) {
+    public record CapturedScripts(ReplicatedScriptCache.CapturedScriptCache cache, List<byte[]> libraries) {
         /**
          * Writes the snapshot section that follows the keys. An empty last section is omitted, so that the first
          * release can read the snapshot.
@@ -287,7 +287,7 @@ public final class ScriptCommands {
         public void write(DataOutput out, boolean hasLaterSection) throws IOException {
             if (hasLaterSection || !cache.isEmpty() || !libraries.isEmpty()) {
                 cache.write(out);
-                ScriptCache.write(libraries, out);
+                ReplicatedScriptCache.write(libraries, out);
             }
         }
     }
@@ -307,7 +307,7 @@ public final class ScriptCommands {
             return;
         }
         List<FunctionLibrary> restored = new ArrayList<>();
-        for (byte[] source : ScriptCache.read(in)) {
+        for (byte[] source : ReplicatedScriptCache.read(in)) {
             restored.add(library(source));
         }
         libraries.add(restored, false, true);

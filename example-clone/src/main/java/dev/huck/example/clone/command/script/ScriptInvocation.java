@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.example.clone.command.stream.StreamReadOptions;
-import dev.huck.example.clone.store.MemoryGuard;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -65,8 +65,8 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final CommandTable common;
     private final ScriptAcl user;
     private final boolean isReadOnly;
-    private final MemoryGuard memoryGuard;
-    private final MemoryGuard.AllocationCounter published;
+    private final CommandHeapGuard memoryGuard;
+    private final CommandHeapGuard.AllocationCounter published;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> arguments = new ArrayList<>();
     /** The data size up to which the script may grow the data without a memory check. */
@@ -84,7 +84,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
             CommandTable commands,
             CommandTable common,
             ScriptAcl user,
-            MemoryGuard memoryGuard,
+            CommandHeapGuard memoryGuard,
             Command eval,
             boolean isReadOnly) {
         this.context = context;

@@ -3,9 +3,9 @@ package dev.huck.example.clone.command.set;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.NumKeysArgument;
+import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -45,7 +45,7 @@ public final class SetAlgebraCommands {
     private void declare(
             CommandTable.Builder table,
             String name,
-            Function<List<FieldMap>, Collection<byte[]>> operation,
+            Function<List<CollectionFieldMap>, Collection<byte[]>> operation,
             String what) {
         table.read(
                 name,
@@ -69,8 +69,8 @@ public final class SetAlgebraCommands {
                         .help("Stores " + what + ", and returns how many.", "destination", "key ..."));
     }
 
-    private List<FieldMap> sets(ReadContext context, Command command, int from, int to) {
-        List<FieldMap> sets = new ArrayList<>();
+    private List<CollectionFieldMap> sets(ReadContext context, Command command, int from, int to) {
+        List<CollectionFieldMap> sets = new ArrayList<>();
         for (int i = from; i < to; i++) {
             sets.add(database.fields(context, command.bytes(i), KIND));
         }
@@ -78,10 +78,10 @@ public final class SetAlgebraCommands {
     }
 
     private void store(WriteContext context, Command command, Reply reply, Collection<byte[]> members) {
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         members.forEach(allocations::add);
         allocations.checkGrowth();
-        FieldMap target = database.fields(null, KIND);
+        CollectionFieldMap target = database.fields(null, KIND);
         members.forEach(member -> target.put(member, SetCommands.NOTHING));
         database.replace(context, command.bytes(0), KIND, target);
         reply.integer(members.size());
@@ -89,7 +89,7 @@ public final class SetAlgebraCommands {
 
     private void sintercard(ReadContext context, Command command, Reply reply) {
         NumKeysArgument keys = NumKeysArgument.of(command, 0);
-        List<FieldMap> sets = sets(context, command, keys.first(), keys.end());
+        List<CollectionFieldMap> sets = sets(context, command, keys.first(), keys.end());
         reply.integer(intersection(sets, keys.limit(command)).size());
     }
 
@@ -98,11 +98,12 @@ public final class SetAlgebraCommands {
      *
      * @param limit the number of members at which to stop; 0 for no limit
      */
-    private List<byte[]> intersection(List<FieldMap> sets, long limit) {
-        List<FieldMap> sorted =
-                sets.stream().sorted(Comparator.comparingLong(FieldMap::size)).toList();
+    private List<byte[]> intersection(List<CollectionFieldMap> sets, long limit) {
+        List<CollectionFieldMap> sorted = sets.stream()
+                .sorted(Comparator.comparingLong(CollectionFieldMap::size))
+                .toList();
         List<byte[]> common = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         sorted.get(0).visit(SetCommands.NOTHING, (member, marked, bytes, offset, length) -> {
             if (sorted.stream().skip(1).allMatch(set -> set.get(member) != null)) {
                 common.add(allocations.add(member));
@@ -112,10 +113,10 @@ public final class SetAlgebraCommands {
         return common;
     }
 
-    private Collection<byte[]> union(List<FieldMap> sets) {
+    private Collection<byte[]> union(List<CollectionFieldMap> sets) {
         TreeSet<byte[]> all = new TreeSet<>(Arrays::compareUnsigned);
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
-        for (FieldMap set : sets) {
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        for (CollectionFieldMap set : sets) {
             set.visit(SetCommands.NOTHING, (member, marked, bytes, offset, length) -> {
                 if (all.add(member)) {
                     allocations.add(member);
@@ -126,9 +127,9 @@ public final class SetAlgebraCommands {
         return all;
     }
 
-    private List<byte[]> difference(List<FieldMap> sets) {
+    private List<byte[]> difference(List<CollectionFieldMap> sets) {
         List<byte[]> rest = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         sets.get(0).visit(SetCommands.NOTHING, (member, marked, bytes, offset, length) -> {
             if (sets.stream().skip(1).allMatch(set -> set.get(member) == null)) {
                 rest.add(allocations.add(member));

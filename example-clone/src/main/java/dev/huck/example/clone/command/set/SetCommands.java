@@ -6,9 +6,9 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.RandomSampler;
 import dev.huck.example.clone.command.support.ReplyHelpers;
+import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -74,7 +74,7 @@ public final class SetCommands {
     private void sadd(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        FieldMap set = database.fields(old, KIND);
+        CollectionFieldMap set = database.fields(old, KIND);
         long added = 0;
         for (int i = 1; i < command.count(); i++) {
             added += set.put(command.bytes(i), NOTHING) == null ? 1 : 0;
@@ -88,7 +88,7 @@ public final class SetCommands {
     private void srem(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        FieldMap set = database.fields(old, KIND);
+        CollectionFieldMap set = database.fields(old, KIND);
         long removed = 0;
         for (int i = 1; i < command.count(); i++) {
             removed += set.remove(command.bytes(i)) == null ? 0 : 1;
@@ -109,8 +109,8 @@ public final class SetCommands {
             return;
         }
         StoredValue target = database.find(context, to);
-        FieldMap left = database.fields(source, KIND);
-        FieldMap right = database.fields(target, KIND);
+        CollectionFieldMap left = database.fields(source, KIND);
+        CollectionFieldMap right = database.fields(target, KIND);
         boolean isThere = left.get(member) != null;
         if (isThere && !Arrays.equals(from, to)) {
             left.remove(member);
@@ -134,11 +134,11 @@ public final class SetCommands {
     private void spop(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        FieldMap set = database.fields(old, KIND);
+        CollectionFieldMap set = database.fields(old, KIND);
         boolean isOne = command.count() == 1;
         long count = isOne ? 1 : NumericArguments.nonNegative(command, 1);
         List<byte[]> popped = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         RandomSampler.of(context.random(), set.size(), count, allocations)
                 .forEach(position -> popped.add(allocations.add(set.nth(position))));
         database.memoryGuard().checkPop(popped, member -> member.length, 1);
@@ -174,12 +174,12 @@ public final class SetCommands {
     }
 
     private void sismember(ReadContext context, Command command, Reply reply) {
-        FieldMap set = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap set = database.fields(context, command.bytes(0), KIND);
         reply.integer(set.get(command.bytes(1)) == null ? 0 : 1);
     }
 
     private void smismember(ReadContext context, Command command, Reply reply) {
-        FieldMap set = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap set = database.fields(context, command.bytes(0), KIND);
         reply.array(command.count() - 1);
         for (int i = 1; i < command.count(); i++) {
             reply.integer(set.get(command.bytes(i)) == null ? 0 : 1);
@@ -191,7 +191,7 @@ public final class SetCommands {
     }
 
     private void smembers(ReadContext context, Command command, Reply reply) {
-        FieldMap set = database.fields(context, command.bytes(0), KIND);
+        CollectionFieldMap set = database.fields(context, command.bytes(0), KIND);
         reply.set((int) set.size());
         set.visit(NOTHING, (member, marked, bytes, offset, length) -> {
             reply.bulk(member);

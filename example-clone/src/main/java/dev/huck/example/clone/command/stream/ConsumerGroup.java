@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.PrefixRange;
+import dev.huck.example.clone.btree.BTreePrefixView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group that is opened for one command: its read position, its consumers and their unacknowledged entries.
- * All of this state is in the {@code CollectionStore}, so a change does not touch the stream's key. Times are Unix
+ * All of this state is in the {@code CollectionElementStore}, so a change does not touch the stream's key. Times are Unix
  * times in milliseconds.
  */
 public final class ConsumerGroup {
@@ -50,19 +50,19 @@ public final class ConsumerGroup {
 
     private final byte[] name;
     /** The read positions of all groups of the stream, by group name. */
-    private final PrefixRange positions;
+    private final BTreePrefixView positions;
     /** The range of this group, which contains the consumers, the pending entries and the index by consumer. */
-    private final PrefixRange groupRegion;
+    private final BTreePrefixView groupRegion;
 
-    private final PrefixRange consumers;
-    private final PrefixRange pending;
+    private final BTreePrefixView consumers;
+    private final BTreePrefixView pending;
     /** An index of the IDs in {@link #pending}, each prefixed with the name of its consumer. */
-    private final PrefixRange byConsumer;
+    private final BTreePrefixView byConsumer;
 
     private StreamId lastDelivered = StreamId.MIN;
     private long entriesRead;
 
-    ConsumerGroup(byte[] name, PrefixRange positions, PrefixRange ofGroups) {
+    ConsumerGroup(byte[] name, BTreePrefixView positions, BTreePrefixView ofGroups) {
         this.name = name;
         this.positions = positions;
         groupRegion = named(ofGroups, name);
@@ -72,7 +72,7 @@ public final class ConsumerGroup {
     }
 
     /** Returns the sub-range for a name. The name's length comes first, because one name may be a prefix of another. */
-    private static PrefixRange named(PrefixRange region, byte[] name) {
+    private static BTreePrefixView named(BTreePrefixView region, byte[] name) {
         return region.within(ByteBuffer.allocate(Integer.BYTES + name.length)
                 .putInt(name.length)
                 .put(name)
@@ -127,7 +127,7 @@ public final class ConsumerGroup {
 
     /** Removes a consumer with its pending entries. */
     void removeConsumer(byte[] consumer) {
-        PrefixRange ids = named(byConsumer, consumer);
+        BTreePrefixView ids = named(byConsumer, consumer);
         while (ids.size() > 0) {
             acknowledge(StreamId.decode(ids.nth(0)));
         }

@@ -3,8 +3,8 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
@@ -98,7 +98,7 @@ public final class StreamClaimCommands {
         private final Command command;
         private final StreamValue stream;
         private final ConsumerGroup group;
-        private final MemoryGuard.AllocationCounter allocations;
+        private final CommandHeapGuard.AllocationCounter allocations;
         private final List<StreamEntry> taken = new ArrayList<>();
         /** The IDs of pending entries that have been deleted from the stream. */
         private final List<StreamId> deleted = new ArrayList<>();

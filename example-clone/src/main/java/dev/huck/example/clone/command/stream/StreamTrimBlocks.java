@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.PrefixRange;
+import dev.huck.example.clone.btree.BTreePrefixView;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ final class StreamTrimBlocks {
      * Maps the first ID of each block to the number of entries and bytes ever added to the block, and to the block's
      * last ID.
      */
-    private final PrefixRange starts;
+    private final BTreePrefixView starts;
 
-    private final PrefixRange entries;
+    private final BTreePrefixView entries;
 
-    StreamTrimBlocks(PrefixRange starts, PrefixRange entries) {
+    StreamTrimBlocks(BTreePrefixView starts, BTreePrefixView entries) {
         this.starts = starts;
         this.entries = entries;
     }

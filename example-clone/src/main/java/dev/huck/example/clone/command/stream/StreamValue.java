@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.PrefixRange;
-import dev.huck.example.clone.store.CollectionStore;
-import dev.huck.example.clone.store.MemoryGuard;
+import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.store.CollectionElementStore;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream that is opened for one command. The key stores the stream's length and IDs, so after a change of entries or
  * IDs the caller must store {@link #content} again. The entries, {@linkplain StreamTrimBlocks blocks} and
- * {@linkplain ConsumerGroup groups} are parts of a collection in the {@link CollectionStore}.
+ * {@linkplain ConsumerGroup groups} are parts of a collection in the {@link CollectionElementStore}.
  */
 public final class StreamValue {
     private static final int ENTRIES = 0;
@@ -25,26 +25,26 @@ public final class StreamValue {
     private static final int CONTENT_BYTES = 3 * Long.BYTES + 2 * StreamId.BYTES;
     private static final byte[] FIRST = {};
 
-    private final CollectionStore elements;
+    private final CollectionElementStore elements;
     private final long collection;
-    private final PrefixRange entries;
+    private final BTreePrefixView entries;
     private long length;
     private long added;
     private StreamId lastId = StreamId.MIN;
     private StreamId lastDeleted = StreamId.MIN;
 
-    private StreamValue(CollectionStore elements, long collection) {
+    private StreamValue(CollectionElementStore elements, long collection) {
         this.elements = elements;
         this.collection = collection;
         entries = elements.region(collection, ENTRIES);
     }
 
-    public static StreamValue create(CollectionStore elements) {
+    public static StreamValue create(CollectionElementStore elements) {
         return new StreamValue(elements, elements.create());
     }
 
     /** Opens a stream from the content that is stored at its key. */
-    public static StreamValue of(CollectionStore elements, byte[] content) {
+    public static StreamValue of(CollectionElementStore elements, byte[] content) {
         ByteBuffer in = ByteBuffer.wrap(content);
         StreamValue stream = new StreamValue(elements, in.getLong());
         stream.length = in.getLong();
@@ -170,7 +170,7 @@ public final class StreamValue {
     }
 
     private List<StreamEntry> range(
-            StreamId from, StreamId to, long limit, MemoryGuard.AllocationCounter tally, boolean mayEndEarly) {
+            StreamId from, StreamId to, long limit, CommandHeapGuard.AllocationCounter tally, boolean mayEndEarly) {
         List<StreamEntry> found = new ArrayList<>();
         entries.visit(from.encode(), (key, marked, bytes, offset, size) -> {
             StreamId id = StreamId.decode(key);
@@ -185,7 +185,7 @@ public final class StreamValue {
     }
 
     /** Returns a counter that limits the memory of the entries that a command collects. */
-    MemoryGuard.AllocationCounter newCounter() {
+    CommandHeapGuard.AllocationCounter newCounter() {
         return elements.newCounter();
     }
 
@@ -203,7 +203,7 @@ public final class StreamValue {
      * Returns a limited number of entries after an ID. Fewer are returned if memory is short, because the reader
      * continues from the last entry that it received.
      */
-    List<StreamEntry> after(StreamId id, long limit, MemoryGuard.AllocationCounter tally) {
+    List<StreamEntry> after(StreamId id, long limit, CommandHeapGuard.AllocationCounter tally) {
         return id.equals(StreamId.MAX) ? List.of() : range(id.next(), StreamId.MAX, limit, tally, true);
     }
 

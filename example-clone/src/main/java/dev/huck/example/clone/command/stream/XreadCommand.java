@@ -2,8 +2,8 @@ package dev.huck.example.clone.command.stream;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Applier;
@@ -86,7 +86,7 @@ public final class XreadCommand {
 
     private List<StreamReadResult> find(ReadContext context, StreamReadOptions options, List<StreamId> positions) {
         List<StreamReadResult> found = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = streams.find(context, options.key(i));
             List<StreamEntry> entries =

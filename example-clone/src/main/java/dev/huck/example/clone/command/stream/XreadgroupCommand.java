@@ -4,9 +4,9 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.command.stream.XreadCommand.StreamReadResult;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -69,7 +69,7 @@ public final class XreadgroupCommand {
             all.add(stream);
         }
         List<StreamReadResult> found = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = all.get(i);
             ConsumerGroup group = Objects.requireNonNull(stream.group(
@@ -115,7 +115,7 @@ public final class XreadgroupCommand {
             int which,
             StreamValue stream,
             ConsumerGroup group,
-            MemoryGuard.AllocationCounter allocations) {
+            CommandHeapGuard.AllocationCounter allocations) {
         List<StreamEntry> entries =
                 stream.after(group.lastDelivered(), options.maxEntries(context.hasWaited()), allocations);
         if (entries.isEmpty()) {
@@ -143,7 +143,7 @@ public final class XreadgroupCommand {
             StreamValue stream,
             ConsumerGroup group,
             StreamId after,
-            MemoryGuard.AllocationCounter allocations) {
+            CommandHeapGuard.AllocationCounter allocations) {
         byte[] consumer = options.consumer();
         groups.touchConsumer(context, options.key(which), group, consumer);
         List<StreamEntry> entries = new ArrayList<>();

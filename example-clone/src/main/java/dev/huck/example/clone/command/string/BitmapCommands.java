@@ -3,9 +3,9 @@ package dev.huck.example.clone.command.string;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -274,7 +274,7 @@ public final class BitmapCommands {
 
     private void bitOp(WriteContext context, Command command, Reply reply) {
         List<byte[]> sources = new ArrayList<>();
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         int longest = 0;
         for (int i = 2; i < command.count(); i++) {
             StoredValue value = database.find(context, command.bytes(i));

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.support;
 
+import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
@@ -55,8 +55,8 @@ public final class RandomSampler {
             ReadContext context,
             Command command,
             Reply reply,
-            MemoryGuard memoryGuard,
-            FieldMap fields,
+            CommandHeapGuard memoryGuard,
+            CollectionFieldMap fields,
             Consumer<byte[]> value) {
         RandomGenerator random = Database.random(context);
         long size = fields.size();
@@ -87,7 +87,7 @@ public final class RandomSampler {
 
     /** Returns random positions in a non-empty collection. The positions are sorted unless repetitions are allowed. */
     public static LongStream of(
-            RandomGenerator random, long size, long count, MemoryGuard.AllocationCounter allocations) {
+            RandomGenerator random, long size, long count, CommandHeapGuard.AllocationCounter allocations) {
         if (count < -MAX_COUNT_WITH_REPETITIONS) {
             throw new CommandException(
                     "ERR value is out of range: at most " + MAX_COUNT_WITH_REPETITIONS + " with repetitions");

@@ -3,9 +3,9 @@ package dev.huck.example.clone.command.zset;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.NumKeysArgument;
+import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.FieldMap;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -46,7 +46,7 @@ public final class SortedSetAlgebraCommands {
      * @param fields the members, with their scores if the input is a sorted set
      * @param weight the factor by which the scores are multiplied
      */
-    private record WeightedInput(FieldMap fields, boolean hasScores, double weight) {
+    private record WeightedInput(CollectionFieldMap fields, boolean hasScores, double weight) {
         double score(byte[] bytes, int offset) {
             return ZsetAlgebraOptions.nanToZero(product(bytes, offset));
         }
@@ -159,7 +159,7 @@ public final class SortedSetAlgebraCommands {
 
     private Map<byte[], Double> union(List<WeightedInput> sources, ZsetAlgebraOptions options) {
         Map<byte[], Double> all = new TreeMap<>(Arrays::compareUnsigned);
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (WeightedInput source : smallestFirst(sources)) {
             source.fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
                 int before = all.size();
@@ -175,7 +175,7 @@ public final class SortedSetAlgebraCommands {
 
     private Map<byte[], Double> intersection(List<WeightedInput> sources, ZsetAlgebraOptions options) {
         Map<byte[], Double> common = new TreeMap<>(Arrays::compareUnsigned);
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         List<WeightedInput> sorted = smallestFirst(sources);
         sorted.get(0).fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
             Double score = sorted.get(0).score(bytes, offset);
@@ -193,7 +193,7 @@ public final class SortedSetAlgebraCommands {
 
     private Map<byte[], Double> difference(List<WeightedInput> sources, ZsetAlgebraOptions options) {
         Map<byte[], Double> rest = new TreeMap<>(Arrays::compareUnsigned);
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         WeightedInput first = sources.get(0);
         first.fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
             if (sources.stream().skip(1).allMatch(other -> other.fields.get(member) == null)) {

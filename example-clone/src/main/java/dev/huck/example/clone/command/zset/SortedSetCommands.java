@@ -4,8 +4,8 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.RandomSampler;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.MemoryGuard;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -128,7 +128,7 @@ public final class SortedSetCommands {
 
     /** Replaces any value of a key with a new sorted set, and returns the size of that set. */
     public long replace(WriteContext context, byte[] key, Iterable<SortedSetValue.ScoredMember> members) {
-        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         members.forEach(member -> allocations.add(member.name()));
         allocations.checkGrowth();
         SortedSetValue target = of(database, null);

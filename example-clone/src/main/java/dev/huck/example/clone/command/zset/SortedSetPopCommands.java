@@ -6,7 +6,7 @@ import dev.huck.example.clone.command.blocking.BlockingPops;
 import dev.huck.example.clone.command.blocking.MultiPopArguments;
 import dev.huck.example.clone.command.blocking.MultiPopHandlers;
 import dev.huck.example.clone.command.blocking.PopRedelivery;
-import dev.huck.example.clone.command.blocking.PushBackCommand;
+import dev.huck.example.clone.command.blocking.RequeueUndeliveredPopCommand;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.IndexRange;
@@ -33,14 +33,14 @@ public final class SortedSetPopCommands {
     private final Database database;
     private final SortedSetCommands sets;
     private final BlockingPops blocking;
-    private final PushBackCommand pushBackCommand;
+    private final RequeueUndeliveredPopCommand pushBackCommand;
 
     public SortedSetPopCommands(
             Database database, SortedSetCommands sets, ReadyKeys readyKeys, PopRedelivery redelivery) {
         this.database = database;
         this.sets = sets;
         blocking = new BlockingPops(database, readyKeys);
-        pushBackCommand = new PushBackCommand(database, redelivery, "zadd-back", this::pushBack);
+        pushBackCommand = new RequeueUndeliveredPopCommand(database, redelivery, "zadd-back", this::pushBack);
     }
 
     public void declare(CommandTable.Builder table) {

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.zset;
 
-import dev.huck.example.clone.btree.PrefixRange;
-import dev.huck.example.clone.store.CollectionStore;
-import dev.huck.example.clone.store.FieldMap;
+import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.store.CollectionElementStore;
+import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.IndexRange;
 import dev.huck.example.clone.store.StoredValue;
 import java.util.ArrayList;
@@ -30,14 +30,14 @@ public final class SortedSetValue {
         }
     }
 
-    private final CollectionStore elements;
-    private final FieldMap scores;
+    private final CollectionElementStore elements;
+    private final CollectionFieldMap scores;
     /** The index whose keys are a score followed by a member; null while the sorted set is packed. */
-    private @Nullable PrefixRange order;
+    private @Nullable BTreePrefixView order;
     /** The cached score order of a packed sorted set; null until it is computed. */
     private byte @Nullable [][] packedOrder;
 
-    public SortedSetValue(CollectionStore elements, FieldMap scores) {
+    public SortedSetValue(CollectionElementStore elements, CollectionFieldMap scores) {
         this.elements = elements;
         this.scores = scores;
         if (scores.collection() != StoredValue.NO_COLLECTION) {
@@ -45,7 +45,7 @@ public final class SortedSetValue {
         }
     }
 
-    FieldMap scores() {
+    CollectionFieldMap scores() {
         return scores;
     }
 
@@ -74,9 +74,9 @@ public final class SortedSetValue {
         }
     }
 
-    private PrefixRange unpacked() {
+    private BTreePrefixView unpacked() {
         List<byte[]> orderKeys = orderKeys();
-        PrefixRange region = elements.region(scores.collection(), 1);
+        BTreePrefixView region = elements.region(scores.collection(), 1);
         orderKeys.forEach(orderKey -> region.put(orderKey, FIRST));
         return region;
     }

@@ -17,7 +17,7 @@ import org.pcollections.TreePMap;
  * @param children the child nodes, by name
  */
 public record TreeNode(
-        long version, long initialChildVersion, @Nullable StoredItem item, TreePMap<String, TreeNode> children) {
+        long version, long initialChildVersion, @Nullable StoredTreeItem item, TreePMap<String, TreeNode> children) {
     public static final TreePMap<String, TreeNode> NO_CHILDREN = TreePMap.empty();
     static final TreeNode EMPTY_ROOT = new TreeNode(0, 0, null, NO_CHILDREN);
 
@@ -31,7 +31,7 @@ public record TreeNode(
     }
 
     /** Returns the node's item; null if it has none or the item has expired. */
-    public @Nullable StoredItem item(ReadContext context) {
+    public @Nullable StoredTreeItem item(ReadContext context) {
         return item != null && item.isExpired(context) ? null : item;
     }
 
@@ -53,12 +53,12 @@ public record TreeNode(
     }
 
     /** Returns the item at a path relative to this node; null if there is none or it has expired. */
-    public @Nullable StoredItem item(TreePath path, ReadContext context) {
+    public @Nullable StoredTreeItem item(TreePath path, ReadContext context) {
         TreeNode node = find(path);
         return node == null ? null : node.item(context);
     }
 
-    TreeNode with(@Nullable StoredItem changed) {
+    TreeNode with(@Nullable StoredTreeItem changed) {
         return new TreeNode(version + 1, initialChildVersion, changed, children);
     }
 

@@ -27,12 +27,12 @@ public final class TreeSnapshotCodec {
 
     private TreeSnapshotCodec() {}
 
-    public static void write(TreeState state, List<ChangeEvent> events, DataOutput out) throws IOException {
+    public static void write(TreeState state, List<TreeChangeEvent> events, DataOutput out) throws IOException {
         out.writeInt(FORMAT);
         out.writeLong(state.newest());
         write(state.root(), out);
         out.writeInt(events.size());
-        for (ChangeEvent event : events) {
+        for (TreeChangeEvent event : events) {
             out.writeLong(event.id());
             out.writeUTF(event.path());
             write(event.before(), out);
@@ -54,23 +54,25 @@ public final class TreeSnapshotCodec {
         }
     }
 
-    private static void write(@Nullable StoredItem item, DataOutput out) throws IOException {
+    private static void write(@Nullable StoredTreeItem item, DataOutput out) throws IOException {
         if (item == null) {
             out.writeByte(NOTHING);
             return;
         }
-        NodeContent content = item.content();
+        TreeNodeContent content = item.content();
         out.writeByte(
-                content instanceof NodeContent.Blob ? BLOB : content instanceof NodeContent.ValueSet ? SET : QUEUE);
+                content instanceof TreeNodeContent.Blob
+                        ? BLOB
+                        : content instanceof TreeNodeContent.ValueSet ? SET : QUEUE);
         out.writeLong(item.created());
         out.writeLong(item.updated());
         out.writeLong(item.deadline());
-        if (content instanceof NodeContent.Blob blob) {
+        if (content instanceof TreeNodeContent.Blob blob) {
             out.writeUTF(blob.type());
             write(blob.bytes(), out);
-        } else if (content instanceof NodeContent.ValueSet set) {
+        } else if (content instanceof TreeNodeContent.ValueSet set) {
             write(set.values().size(), set.values(), out);
-        } else if (content instanceof NodeContent.ValueQueue queue) {
+        } else if (content instanceof TreeNodeContent.ValueQueue queue) {
             write(queue.values().size(), queue.values(), out);
         }
     }
@@ -98,9 +100,9 @@ public final class TreeSnapshotCodec {
         long newest = in.readLong();
         NodeReader reader = new NodeReader(in);
         TreeNode root = reader.node("/");
-        List<ChangeEvent> events = new ArrayList<>();
+        List<TreeChangeEvent> events = new ArrayList<>();
         for (int left = reader.size(); left > 0; left--) {
-            events.add(new ChangeEvent(
+            events.add(new TreeChangeEvent(
                     in.readLong(),
                     in.readUTF(),
                     reader.item(),
@@ -128,10 +130,10 @@ public final class TreeSnapshotCodec {
         TreeNode node(String path) throws IOException {
             long version = in.readLong();
             long first = in.readLong();
-            StoredItem item = item();
+            StoredTreeItem item = item();
             if (item != null) {
                 items++;
-                if (item.deadline() != StoredItem.NO_DEADLINE) {
+                if (item.deadline() != StoredTreeItem.NO_DEADLINE) {
                     deadlines = deadlines.plus(new Deadline(item.deadline(), path));
                 }
             }
@@ -148,7 +150,7 @@ public final class TreeSnapshotCodec {
         }
 
         @Nullable
-        StoredItem item() throws IOException {
+        StoredTreeItem item() throws IOException {
             int kind = in.readUnsignedByte();
             if (kind == NOTHING) {
                 return null;
@@ -156,24 +158,24 @@ public final class TreeSnapshotCodec {
             long created = in.readLong();
             long updated = in.readLong();
             long deadline = in.readLong();
-            NodeContent content =
+            TreeNodeContent content =
                     switch (kind) {
                         case BLOB -> {
                             String type = in.readUTF().intern();
-                            yield new NodeContent.Blob(value(), type);
+                            yield new TreeNodeContent.Blob(value(), type);
                         }
                         case SET -> {
                             List<byte[]> values = values();
-                            yield new NodeContent.ValueSet(
+                            yield new TreeNodeContent.ValueSet(
                                     TreePSet.from(Arrays::compareUnsigned, values), bytes(values));
                         }
                         case QUEUE -> {
                             List<byte[]> values = values();
-                            yield new NodeContent.ValueQueue(TreePVector.from(values), bytes(values));
+                            yield new TreeNodeContent.ValueQueue(TreePVector.from(values), bytes(values));
                         }
                         default -> throw new IOException("a node of kind " + kind + " in the snapshot");
                     };
-            return new StoredItem(content, created, updated, deadline);
+            return new StoredTreeItem(content, created, updated, deadline);
         }
 
         private List<byte[]> values() throws IOException {

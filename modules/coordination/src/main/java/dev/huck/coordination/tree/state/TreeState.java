@@ -27,6 +27,8 @@ public record TreeState(TreeNode root, long newest, long items, TreePSet<Deadlin
     static final TreeState EMPTY = new TreeState(TreeNode.EMPTY_ROOT, 0, 0, TreePSet.empty(ORDER));
 
     public long nextDeadline() {
-        return deadlines.isEmpty() ? StoredItem.NO_DEADLINE : deadlines.first().nanos();
+        return deadlines.isEmpty()
+                ? StoredTreeItem.NO_DEADLINE
+                : deadlines.first().nanos();
     }
 }

@@ -15,7 +15,7 @@ public final class TreeStore {
     /** Limits the items that expire in one step, because client commands wait meanwhile. */
     private static final int MAX_EXPIRED_PER_BATCH = 10_000;
 
-    private ChangeHistory history = new ChangeHistory();
+    private TreeChangeHistory history = new TreeChangeHistory();
     private TreeState state = TreeState.EMPTY;
 
     /** The body of a write command: changes the tree through a transaction, and writes the reply. */
@@ -28,7 +28,7 @@ public final class TreeStore {
         return state;
     }
 
-    public ChangeHistory history() {
+    public TreeChangeHistory history() {
         return history;
     }
 
@@ -48,7 +48,7 @@ public final class TreeStore {
     }
 
     private void commit(TreeTransaction transaction, WriteContext context) {
-        List<ChangeEvent> events = transaction.events();
+        List<TreeChangeEvent> events = transaction.events();
         if (events.isEmpty()) {
             return;
         }
@@ -66,10 +66,10 @@ public final class TreeStore {
      */
     public void afterBackup(long micros) {
         state = new TreeState(state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines());
-        history = new ChangeHistory();
+        history = new TreeChangeHistory();
     }
 
-    public void restore(TreeState restored, List<ChangeEvent> events) {
+    public void restore(TreeState restored, List<TreeChangeEvent> events) {
         state = restored;
         history.add(events);
     }

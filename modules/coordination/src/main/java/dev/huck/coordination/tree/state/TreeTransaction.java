@@ -22,7 +22,7 @@ public final class TreeTransaction {
     static final int MAX_DELETED_NODES = 10_000;
 
     private final ReadContext context;
-    private final List<ChangeEvent> events = new ArrayList<>();
+    private final List<TreeChangeEvent> events = new ArrayList<>();
     private TreeNode root;
     private long newest;
     private long items;
@@ -41,7 +41,7 @@ public final class TreeTransaction {
     }
 
     /** Returns the change events of this transaction so far, in order. */
-    public List<ChangeEvent> events() {
+    public List<TreeChangeEvent> events() {
         return events;
     }
 
@@ -60,28 +60,28 @@ public final class TreeTransaction {
         return Objects.requireNonNull(find(path));
     }
 
-    public @Nullable StoredItem item(TreePath path) {
+    public @Nullable StoredTreeItem item(TreePath path) {
         TreeNode node = root.find(path);
         return node == null ? null : node.item(context);
     }
 
     /** Returns the content of the item at a path, which must exist and be of the given kind. */
-    public <C extends NodeContent> C content(Class<C> type, TreePath path) {
-        return NodeContent.require(type, item(path), path);
+    public <C extends TreeNodeContent> C content(Class<C> type, TreePath path) {
+        return TreeNodeContent.require(type, item(path), path);
     }
 
     /** Replaces the content of an existing item, and keeps its time to live. */
-    public void change(TreePath path, NodeContent content) {
+    public void change(TreePath path, TreeNodeContent content) {
         put(path, content, Objects.requireNonNull(item(path)).deadline(), false);
     }
 
     /**
      * Stores content at a path, and creates missing parent directories.
      *
-     * @param deadline the expiry time, in the form of {@link StoredItem#deadline}
+     * @param deadline the expiry time, in the form of {@link StoredTreeItem#deadline}
      * @param conditional whether the write had a condition; recorded in the change event
      */
-    public StoredItem put(TreePath path, NodeContent content, long deadline, boolean conditional) {
+    public StoredTreeItem put(TreePath path, TreeNodeContent content, long deadline, boolean conditional) {
         if (path.isRoot()) {
             throw new CommandException("ERR the root is a directory, and can't have a value");
         }
@@ -92,12 +92,12 @@ public final class TreeTransaction {
             throw new CommandException(
                     "WRONGTYPE " + path + " is a directory; a " + content.kind() + " can't have nodes below it");
         }
-        StoredItem before = existing == null ? null : existing.item();
+        StoredTreeItem before = existing == null ? null : existing.item();
         if (before != null && !before.content().kind().equals(content.kind())) {
-            throw NodeContent.wrongKind(path, before.content().kind(), content.kind());
+            throw TreeNodeContent.wrongKind(path, before.content().kind(), content.kind());
         }
-        StoredItem after =
-                new StoredItem(content, before == null ? newest + 1 : before.created(), newest + 1, deadline);
+        StoredTreeItem after =
+                new StoredTreeItem(content, before == null ? newest + 1 : before.created(), newest + 1, deadline);
         replace(path, before, after, conditional);
         return after;
     }
@@ -164,7 +164,7 @@ public final class TreeTransaction {
     private void requireDirectories(TreePath path) {
         TreeNode node = root;
         for (int depth = 0; node != null && depth < path.depth(); depth++) {
-            StoredItem item = node.item();
+            StoredTreeItem item = node.item();
             if (item != null && !item.content().mayHaveChildren()) {
                 throw new CommandException("WRONGTYPE " + path.prefix(depth) + " is a "
                         + item.content().kind() + ", and can't have nodes below it");
@@ -173,7 +173,8 @@ public final class TreeTransaction {
         }
     }
 
-    private void replace(TreePath path, @Nullable StoredItem before, @Nullable StoredItem after, boolean conditional) {
+    private void replace(
+            TreePath path, @Nullable StoredTreeItem before, @Nullable StoredTreeItem after, boolean conditional) {
         change(path, node -> {
             TreeNode changed = node.with(after);
             return changed.isEmpty() ? null : changed;
@@ -182,17 +183,17 @@ public final class TreeTransaction {
     }
 
     private void recordChange(
-            String path, @Nullable StoredItem before, @Nullable StoredItem after, boolean conditional) {
-        if (before != null && before.deadline() != StoredItem.NO_DEADLINE) {
+            String path, @Nullable StoredTreeItem before, @Nullable StoredTreeItem after, boolean conditional) {
+        if (before != null && before.deadline() != StoredTreeItem.NO_DEADLINE) {
             deadlines = deadlines.minus(new Deadline(before.deadline(), path));
         }
-        if (after != null && after.deadline() != StoredItem.NO_DEADLINE) {
+        if (after != null && after.deadline() != StoredTreeItem.NO_DEADLINE) {
             deadlines = deadlines.plus(new Deadline(after.deadline(), path));
         }
         items += (after == null ? 0 : 1) - (before == null ? 0 : 1);
-        StoredItem shown = after == null ? Objects.requireNonNull(before) : after;
+        StoredTreeItem shown = after == null ? Objects.requireNonNull(before) : after;
         newest++;
-        events.add(new ChangeEvent(
+        events.add(new TreeChangeEvent(
                 newest,
                 path,
                 before == null ? null : before.withoutElements(),

@@ -41,7 +41,7 @@ final class HttpConnection implements ByteHandler {
     private final HttpCodec codec = new HttpCodec();
 
     /** The request whose body is arriving; null if there is none. */
-    private @Nullable IncomingRequest pendingRequest;
+    private @Nullable IncomingHttpRequest pendingRequest;
 
     /** The producer of the current streaming response; null if there is none. */
     private @Nullable StreamSource source;
@@ -142,7 +142,7 @@ final class HttpConnection implements ByteHandler {
         if (part instanceof HttpRequest head) {
             handleHeaders(head);
         }
-        IncomingRequest current = pendingRequest;
+        IncomingHttpRequest current = pendingRequest;
         if (part instanceof HttpContent content && current != null) {
             if (content.decoderResult().isFailure()) {
                 refuse(current.head(), Response.text(400, "the request's body is not valid"));
@@ -167,9 +167,9 @@ final class HttpConnection implements ByteHandler {
             refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
             return;
         }
-        IncomingRequest begun;
+        IncomingHttpRequest begun;
         try {
-            begun = new IncomingRequest(connection, head, resources);
+            begun = new IncomingHttpRequest(connection, head, resources);
         } catch (IllegalArgumentException e) {
             refuse(head, Response.text(400, "the path or the query is not valid: use percent-encoded UTF-8"));
             return;
@@ -199,7 +199,7 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    private void expectBody(IncomingRequest begun) {
+    private void expectBody(IncomingHttpRequest begun) {
         if (isClosed) {
             return;
         }
@@ -210,7 +210,7 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    private static CompletionStage<Response> answer(IncomingRequest current) {
+    private static CompletionStage<Response> answer(IncomingHttpRequest current) {
         try {
             return current.resource().answer(current);
         } catch (RuntimeException e) {
@@ -239,7 +239,7 @@ final class HttpConnection implements ByteHandler {
         processInput();
     }
 
-    private void finish(IncomingRequest current, CompletableFuture<Response> result) {
+    private void finish(IncomingHttpRequest current, CompletableFuture<Response> result) {
         StreamSource streamSource = null;
         try {
             Response answer = result.join();

@@ -36,7 +36,7 @@ final class HttpLeaderForwarder {
      * Otherwise returns the refusal.
      */
     static CompletionStage<Response> forwardIfNotLeader(
-            Response refusal, IncomingRequest request, ByteConnection connection) {
+            Response refusal, IncomingHttpRequest request, ByteConnection connection) {
         Optional<String> leader = connection.node().status().leader();
         if (refusal.status() != MISDIRECTED || request.header(FORWARDED_HEADER).isPresent()) {
             return CompletableFuture.completedFuture(refusal);
@@ -51,7 +51,7 @@ final class HttpLeaderForwarder {
         });
     }
 
-    private static Response forward(IncomingRequest request, String leader, Optional<SSLContext> tls) {
+    private static Response forward(IncomingHttpRequest request, String leader, Optional<SSLContext> tls) {
         HttpURLConnection http;
         try {
             http = connect(request, leader, tls);
@@ -81,7 +81,7 @@ final class HttpLeaderForwarder {
         }
     }
 
-    private static HttpURLConnection connect(IncomingRequest request, String leader, Optional<SSLContext> tls)
+    private static HttpURLConnection connect(IncomingHttpRequest request, String leader, Optional<SSLContext> tls)
             throws IOException {
         URI uri = URI.create((tls.isPresent() ? "https://" : "http://")
                 + leader

@@ -23,11 +23,11 @@ public final class CommitSafetyCheck {
         boolean isDurable(long storeId, long index, long term);
     }
 
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final DurableEntries disks;
     private final CommittedLog committed;
 
-    public CommitSafetyCheck(ViolationReporter report, DurableEntries disks, CommittedLog committed) {
+    public CommitSafetyCheck(InvariantViolationReporter report, DurableEntries disks, CommittedLog committed) {
         this.report = report;
         this.disks = disks;
         this.committed = committed;

@@ -7,10 +7,10 @@ import dev.huck.raft.api.spi.LogEntry;
  * leader has that entry (Raft §5.4).
  */
 public final class CommittedTruncationCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final CommittedLog committed;
 
-    public CommittedTruncationCheck(ViolationReporter report, CommittedLog committed) {
+    public CommittedTruncationCheck(InvariantViolationReporter report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }

@@ -6,10 +6,10 @@ import java.util.Map;
 
 /** Checks that there is at most one leader per term in the whole cluster (Raft §5.2). */
 public final class ElectionSafety {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final Map<Long, Long> leaders = new HashMap<>();
 
-    public ElectionSafety(ViolationReporter report) {
+    public ElectionSafety(InvariantViolationReporter report) {
         this.report = report;
     }
 

@@ -5,7 +5,7 @@ import dev.huck.raft.api.spi.LogPosition;
 
 /** Checks that a leader only appends to its log, and neither overwrites nor deletes entries (Raft §5.3, figure 3). */
 public final class LeaderAppendOnly {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private long leaderTerm;
     private LogPosition last = LogPosition.START;
 
@@ -14,7 +14,7 @@ public final class LeaderAppendOnly {
      *
      * @param report receives the violations
      */
-    public LeaderAppendOnly(ViolationReporter report) {
+    public LeaderAppendOnly(InvariantViolationReporter report) {
         this.report = report;
     }
 

@@ -2,10 +2,10 @@ package dev.huck.raft.core.consensus.invariant;
 
 /** Checks that a new leader has every entry that was committed in earlier terms (Raft §5.4). */
 public final class LeaderCompleteness {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final CommittedLog committed;
 
-    public LeaderCompleteness(ViolationReporter report, CommittedLog committed) {
+    public LeaderCompleteness(InvariantViolationReporter report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }

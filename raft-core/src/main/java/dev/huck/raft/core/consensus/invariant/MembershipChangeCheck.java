@@ -9,9 +9,9 @@ import dev.huck.raft.core.model.cluster.Member;
  * that a removed leader steps down (Raft §6; dissertation §4).
  */
 public final class MembershipChangeCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
 
-    public MembershipChangeCheck(ViolationReporter report) {
+    public MembershipChangeCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 

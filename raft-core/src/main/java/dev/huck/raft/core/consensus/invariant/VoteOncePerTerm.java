@@ -8,7 +8,7 @@ import java.util.Map;
  * disk before it is sent (Raft §5.1, figure 2: persistent state).
  */
 public final class VoteOncePerTerm {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final Map<Ballot, Long> votes = new HashMap<>();
     /** The last vote that each node sent, keyed by store id. */
     private final Map<Long, Vote> last = new HashMap<>();
@@ -17,7 +17,7 @@ public final class VoteOncePerTerm {
 
     private record Vote(long term, long candidate) {}
 
-    public VoteOncePerTerm(ViolationReporter report) {
+    public VoteOncePerTerm(InvariantViolationReporter report) {
         this.report = report;
     }
 

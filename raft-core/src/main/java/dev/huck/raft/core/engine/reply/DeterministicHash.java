@@ -116,31 +116,32 @@ public final class DeterministicHash {
     }
 
     /**
-     * Mixes in the hash of the reply that directly represents a result, as {@link ReplyGuard} computes it when a
+     * Mixes in the hash of the reply that directly represents a result, as {@link ExactlyOneReplyGuard} computes it when a
      * command table's handler writes that reply: numbers, text, bytes, and lists of these; {@code OK} for null.
      */
     static long reply(long hash, @Nullable Object value) {
         if (value == null) {
-            return mix(mix(hash, ReplyGuard.SIMPLE), "OK");
+            return mix(mix(hash, ExactlyOneReplyGuard.SIMPLE), "OK");
         }
         if (value instanceof byte[] bytes) {
-            return mix(mix(hash, ReplyGuard.BULK), bytes, 0, bytes.length);
+            return mix(mix(hash, ExactlyOneReplyGuard.BULK), bytes, 0, bytes.length);
         }
         if (value instanceof String text) {
             return reply(hash, text.getBytes(StandardCharsets.UTF_8));
         }
         if (value instanceof Double || value instanceof Float) {
-            return mix(mix(hash, ReplyGuard.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
+            return mix(
+                    mix(hash, ExactlyOneReplyGuard.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
         }
         if (value instanceof Number number) {
-            return mix(mix(hash, ReplyGuard.INTEGER), number.longValue());
+            return mix(mix(hash, ExactlyOneReplyGuard.INTEGER), number.longValue());
         }
         if (value instanceof Boolean bool) {
-            return mix(mix(hash, ReplyGuard.BOOL), bool ? 1 : 0);
+            return mix(mix(hash, ExactlyOneReplyGuard.BOOL), bool ? 1 : 0);
         }
         long mixed = hash;
         if (value instanceof List<?> list) {
-            mixed = mix(mix(hash, ReplyGuard.ARRAY), list.size());
+            mixed = mix(mix(hash, ExactlyOneReplyGuard.ARRAY), list.size());
             for (Object element : list) {
                 mixed = element instanceof List<?> ? mixed : reply(mixed, element);
             }

@@ -14,12 +14,12 @@ public final class RecordedReply implements ReplySink {
     private static final byte[] EMPTY = {};
     private static final long BYTES_PER_CALL = 64;
     /**
-     * Bytes that {@code QueuedOperation.OVERHEAD} already accounts for, so that a number or a short line can be
+     * Bytes that {@code QueuedClientCommand.OVERHEAD} already accounts for, so that a number or a short line can be
      * recorded even when the memory budget is used up.
      */
     private static final long PREPAID_BYTES = 3 * BYTES_PER_CALL;
 
-    private final List<Consumer<ReplyGuard>> calls = new ArrayList<>();
+    private final List<Consumer<ExactlyOneReplyGuard>> calls = new ArrayList<>();
     private final long maxBytes;
     private long bytes;
     private boolean tooLong;
@@ -44,11 +44,11 @@ public final class RecordedReply implements ReplySink {
     }
 
     /** Writes the recorded reply. */
-    public void replay(ReplyGuard to) {
+    public void replay(ExactlyOneReplyGuard to) {
         calls.forEach(call -> call.accept(to));
     }
 
-    private void record(long more, Consumer<ReplyGuard> call) {
+    private void record(long more, Consumer<ExactlyOneReplyGuard> call) {
         bytes += more;
         calls.add(call);
         if (tooLong || cost() > maxBytes) {
@@ -57,7 +57,7 @@ public final class RecordedReply implements ReplySink {
         }
     }
 
-    private void record(Consumer<ReplyGuard> call) {
+    private void record(Consumer<ExactlyOneReplyGuard> call) {
         record(0, call);
     }
 
@@ -95,12 +95,12 @@ public final class RecordedReply implements ReplySink {
 
     @Override
     public void nil() {
-        record(ReplyGuard::nil);
+        record(ExactlyOneReplyGuard::nil);
     }
 
     @Override
     public void nilArray() {
-        record(ReplyGuard::nilArray);
+        record(ExactlyOneReplyGuard::nilArray);
     }
 
     @Override
@@ -125,7 +125,7 @@ public final class RecordedReply implements ReplySink {
 
     @Override
     public void pair() {
-        record(ReplyGuard::pair);
+        record(ExactlyOneReplyGuard::pair);
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class RecordedReply implements ReplySink {
 
     @Override
     public void entry() {
-        record(ReplyGuard::entry);
+        record(ExactlyOneReplyGuard::entry);
     }
 
     @Override

@@ -204,7 +204,7 @@ public final class ReplyCodec implements ReplySink {
             if (needed <= guaranteedBytes) {
                 throw e;
             }
-            replaceWithError(ReplyGuard.TOO_LONG);
+            replaceWithError(ExactlyOneReplyGuard.TOO_LONG);
         }
     }
 

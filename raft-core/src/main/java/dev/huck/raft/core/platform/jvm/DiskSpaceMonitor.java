@@ -3,8 +3,8 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.platform.env.DiskSpace;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public final class DiskSpaceMonitor {
     /** This much free space is enough on any disk; on a small disk, a tenth of its size is enough. */
     private static final long ENOUGH_BYTES = 4L << 30;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread files;
     private final long bound;
     private Consumer<NodeEvent> events = event -> {};
@@ -64,7 +64,7 @@ public final class DiskSpaceMonitor {
      *
      * @param bound bytes that the node may use; 0 for no limit
      */
-    public DiskSpaceMonitor(Environment environment, EventThread files, long bound) {
+    public DiskSpaceMonitor(NodeEnvironment environment, EventThread files, long bound) {
         this.environment = environment;
         this.files = files;
         this.bound = bound;

@@ -3,8 +3,8 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param heap monitors the heap; null if the heap can't be measured
  */
 public record ProcessResources(
-        Environment environment,
+        NodeEnvironment environment,
         Options options,
         Transport transport,
         EventThread files,
@@ -31,7 +31,7 @@ public record ProcessResources(
         @Nullable HeapMonitor heap) {
 
     /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
-    public static ProcessResources of(Environment environment, Options options, Transport transport) {
+    public static ProcessResources of(NodeEnvironment environment, Options options, Transport transport) {
         EventThread files = environment.newThread("files");
         return new ProcessResources(
                 environment,

@@ -11,9 +11,9 @@ import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.raft.core.platform.env.DiskSpace;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * The production environment: threads, system clocks, a directory, and the log store and transport chosen by the
  * options.
  */
-public final class ProductionEnvironment implements Environment {
+public final class ProductionEnvironment implements NodeEnvironment {
     private static final Logger LOG = LoggerFactory.getLogger(ProductionEnvironment.class);
     private static final String BAD_LOG_FOLDER = "log.bad";
     /** How long to wait for an event thread to end: enough for a slow disk, but not for a disk that hangs. */
@@ -106,9 +106,9 @@ public final class ProductionEnvironment implements Environment {
 
     @Override
     public synchronized EventThread newThread(String name) {
-        JvmEventThread stage = new JvmEventThread("huck-" + name + "-" + options.address(), failed);
-        threads.add(stage);
-        return stage;
+        JvmEventThread thread = new JvmEventThread("huck-" + name + "-" + options.address(), failed);
+        threads.add(thread);
+        return thread;
     }
 
     @Override
@@ -275,8 +275,8 @@ public final class ProductionEnvironment implements Environment {
             threads.get(i).close();
         }
         boolean ended = true;
-        for (JvmEventThread stage : threads) {
-            ended &= hasEnded(stage);
+        for (JvmEventThread thread : threads) {
+            ended &= hasEnded(thread);
         }
         if (ended) {
             disk.close();
@@ -285,9 +285,9 @@ public final class ProductionEnvironment implements Environment {
         }
     }
 
-    private static boolean hasEnded(JvmEventThread stage) {
+    private static boolean hasEnded(JvmEventThread thread) {
         try {
-            return stage.awaitEnd(THREAD_STOP_TIMEOUT);
+            return thread.awaitEnd(THREAD_STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

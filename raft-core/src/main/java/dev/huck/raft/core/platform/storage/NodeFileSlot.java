@@ -75,7 +75,7 @@ record NodeFileSlot(long sequence, NodeRecord record) {
         long clusterId = in.getLong();
         long storeId = in.getLong();
         HardState hardState = new HardState(in.getLong(), in.getLong());
-        Incarnation incarnation = new Incarnation(in.getLong(), in.getLong());
+        DataDirectoryIncarnation incarnation = new DataDirectoryIncarnation(in.getLong(), in.getLong());
         long trusted = in.getLong();
         int marks = in.get();
         DataLossCause loss = LOSS.value(in.get());
@@ -83,9 +83,9 @@ record NodeFileSlot(long sequence, NodeRecord record) {
         String nodeId = text(in);
         String address = text(in);
         String bootId = text(in);
-        Map<Long, Incarnation> seen = new TreeMap<>();
+        Map<Long, DataDirectoryIncarnation> seen = new TreeMap<>();
         for (int left = in.get(); left > 0; left--) {
-            seen.put(in.getLong(), new Incarnation(in.getLong(), in.getLong()));
+            seen.put(in.getLong(), new DataDirectoryIncarnation(in.getLong(), in.getLong()));
         }
         return new NodeFileSlot(
                 sequence,

@@ -32,7 +32,7 @@ public record NodeRecord(
         long storeId,
         String address,
         HardState hardState,
-        Incarnation incarnation,
+        DataDirectoryIncarnation incarnation,
         boolean heard,
         boolean founded,
         boolean clean,
@@ -40,7 +40,7 @@ public record NodeRecord(
         long trusted,
         String bootId,
         Durability lastDurability,
-        Map<Long, Incarnation> seen) {
+        Map<Long, DataDirectoryIncarnation> seen) {
 
     /** The value of {@code trusted} when no write or sync of the log has failed. */
     public static final long ALL = Long.MAX_VALUE;
@@ -118,7 +118,7 @@ public record NodeRecord(
      * @param value the incarnation
      * @return the record
      */
-    public NodeRecord withIncarnation(Incarnation value) {
+    public NodeRecord withIncarnation(DataDirectoryIncarnation value) {
         return with(draft -> {
             draft.incarnation = value;
             draft.heard = false;
@@ -200,7 +200,7 @@ public record NodeRecord(
      * @param value at most {@link #MAX_SEEN}
      * @return the record
      */
-    public NodeRecord withSeen(Map<Long, Incarnation> value) {
+    public NodeRecord withSeen(Map<Long, DataDirectoryIncarnation> value) {
         return with(draft -> draft.seen = value);
     }
 
@@ -218,7 +218,7 @@ public record NodeRecord(
         private final long storeId;
         private String address;
         private HardState hardState;
-        private Incarnation incarnation;
+        private DataDirectoryIncarnation incarnation;
         private boolean heard;
         private boolean founded;
         private boolean clean;
@@ -226,7 +226,7 @@ public record NodeRecord(
         private long trusted;
         private String bootId;
         private Durability lastDurability;
-        private Map<Long, Incarnation> seen;
+        private Map<Long, DataDirectoryIncarnation> seen;
 
         RecordBuilder(NodeRecord from) {
             clusterId = from.clusterId;

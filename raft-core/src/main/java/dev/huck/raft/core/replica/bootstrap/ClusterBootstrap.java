@@ -10,8 +10,8 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile.BootstrapVote;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.BootstrapStep;
@@ -21,7 +21,7 @@ import dev.huck.raft.core.replica.bootstrap.BootstrapElection.NodeState;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.PromiseToFounder;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.WaitForPeers;
 import dev.huck.raft.core.replica.bootstrap.DiscoveredPeers.DiscoveredPeer;
-import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,14 +48,14 @@ public final class ClusterBootstrap {
 
     private static final int MAX_ADDRESSES_PER_ROUND = 100;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final PeerMessenger peers;
     private final Member self;
     private final Settings settings;
     private final String name;
     private final int expect;
-    private final @Nullable ContactPoints joinAddresses;
+    private final @Nullable ClusterContactAddresses joinAddresses;
     private final List<DiscoveryProvider> providers;
     private final BootstrapVoteFile file;
     private final NodeCallbacks host;
@@ -112,7 +112,7 @@ public final class ClusterBootstrap {
      * @throws IOException if the file with this node's promise can't be read
      */
     public ClusterBootstrap(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             PeerMessenger peers,
             Member self,

@@ -12,8 +12,8 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +58,7 @@ public final class ForwardingClient {
      */
     private static final byte[] LEADER_CHANGED_REPLY = ReplyCodec.encoded(ReplicationErrors.LEADER_CHANGED);
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final Raft raft;
     private final ConsensusLimits limits;
@@ -138,7 +138,7 @@ public final class ForwardingClient {
     }
 
     public ForwardingClient(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             Options options,
             Raft raft,

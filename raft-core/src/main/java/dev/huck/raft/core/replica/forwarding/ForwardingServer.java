@@ -13,8 +13,8 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.blocking.BlockedCommandReplyCache;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ public final class ForwardingServer {
     /** The consistency levels by their code on the wire, which is the list index; so the order must not change. */
     static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final Raft raft;
     private final RemoteClientFactory clients;
@@ -164,7 +164,7 @@ public final class ForwardingServer {
     }
 
     public ForwardingServer(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             Raft raft,
             RemoteClientFactory clients,

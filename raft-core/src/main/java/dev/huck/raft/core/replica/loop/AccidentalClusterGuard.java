@@ -3,7 +3,7 @@ package dev.huck.raft.core.replica.loop;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.recovery.UnusedClusterMarker;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class AccidentalClusterGuard {
     private final RaftGroupComponents group;
     private final RaftEventLoop loop;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Options options;
     private final long startedAt;
     private final AtomicBoolean foreignMessageSeen = new AtomicBoolean();

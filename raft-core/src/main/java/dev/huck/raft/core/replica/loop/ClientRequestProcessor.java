@@ -19,14 +19,14 @@ import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.replica.blocking.BlockedCommandReorderer;
+import dev.huck.raft.core.replica.blocking.BlockedCommandOrderKeeper;
 import dev.huck.raft.core.replica.forwarding.ForwardingClient;
+import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.proposal.GroupCommit;
 import dev.huck.raft.core.replica.proposal.LargeEntryEncoder;
-import dev.huck.raft.core.replica.proposal.WakeupBatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +52,7 @@ public final class ClientRequestProcessor {
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Options options;
     private final EventThread thread;
     private final Raft raft;
@@ -62,7 +62,7 @@ public final class ClientRequestProcessor {
     private final PendingRequests pending = new PendingRequests();
     private final GroupCommit groupCommit;
     private final LargeEntryEncoder largeEntries;
-    private final BlockedCommandReorderer reorderer = new BlockedCommandReorderer();
+    private final BlockedCommandOrderKeeper reorderer = new BlockedCommandOrderKeeper();
     /** The writes queued for the next entry, and since when the first of them has been queued. */
     private List<ClientRequest> writes = new ArrayList<>();
 
@@ -159,9 +159,9 @@ public final class ClientRequestProcessor {
         }
         // In the other redirect modes, the clients of cancelled commands get an error, so no command is sent again.
         if (leaderTerm != 0 && !reorderer.hasBegun(leaderTerm) && options.redirect() == Redirect.FORWARD) {
-            long patience = raft.configuration().settings().electionMinNanos();
-            reorderer.begin(leaderTerm, now + patience);
-            thread.schedule(patience, () -> eventLoop.accept(() -> {}));
+            long timeout = raft.configuration().settings().electionMinNanos();
+            reorderer.begin(leaderTerm, now + timeout);
+            thread.schedule(timeout, () -> eventLoop.accept(() -> {}));
         }
     }
 
@@ -201,10 +201,10 @@ public final class ClientRequestProcessor {
     }
 
     /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
-    void endIteration(WakeupBatcher patience) {
+    void endIteration(EventLoopWakeupBatcher timeout) {
         pending.endIteration();
         int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), MAX_COMMANDS_PER_ENTRY, environment.nanoTime());
-        patience.setLimits(maxWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
+        timeout.setLimits(maxWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
     }
 
     private void proposeWrites(long now, long deadline) {

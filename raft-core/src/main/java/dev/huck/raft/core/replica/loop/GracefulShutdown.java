@@ -4,8 +4,8 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.membership.LeadershipTransfers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +23,7 @@ final class GracefulShutdown {
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;
     private final Raft raft;
@@ -57,7 +57,7 @@ final class GracefulShutdown {
      * @param closeFiles closes the components that access files other than the log
      */
     GracefulShutdown(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             Consumer<Runnable> eventLoop,
             Raft raft,

@@ -11,8 +11,8 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowSyncJfrEvent;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -45,7 +45,7 @@ public final class LogWriter {
 
     private static final int MAX_TASKS_PER_BATCH = 1024;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final NodeMetrics metrics;
     private final LogStore store;
     private final NodeFile file;
@@ -92,7 +92,7 @@ public final class LogWriter {
     }
 
     LogWriter(
-            Environment environment,
+            NodeEnvironment environment,
             LogStore store,
             NodeFile file,
             NodeRecord record,

@@ -14,14 +14,14 @@ import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
-import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
@@ -41,7 +41,7 @@ public final class RaftEventLoop {
     private static final long ANNOUNCEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ProcessResources host;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Options options;
     private final EventThread thread;
     private final BatchingQueue<Object> mailbox;
@@ -107,7 +107,8 @@ public final class RaftEventLoop {
     private void checkJoin() {
         Configuration configuration = raft.configuration();
         if (options.join().isPresent() && configuration.member(group.record.storeId()) != null) {
-            ContactPoints contacts = group.peers.contacts(options.join().get(), thread);
+            ClusterContactAddresses contacts =
+                    group.peers.contacts(options.join().get(), thread);
             group.joinCheck = new JoinClusterIdCheck(
                     group.peers,
                     group.record.storeId(),
@@ -119,7 +120,7 @@ public final class RaftEventLoop {
         }
     }
 
-    public ClusterControl cluster() {
+    public RaftClusterAdmin cluster() {
         return group.cluster;
     }
 

@@ -13,8 +13,8 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -35,7 +35,7 @@ import dev.huck.raft.core.replica.peer.DuplicateNodeDetector;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
 import dev.huck.raft.core.replica.peer.IncarnationTracker;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import dev.huck.raft.core.replica.proposal.WakeupBatcher;
+import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.SalvagedTailReader;
@@ -55,7 +55,7 @@ final class RaftGroupComponents {
     final Raft raft;
     final EventThread thread;
     final BatchingQueue<Object> mailbox;
-    final WakeupBatcher wakeups;
+    final EventLoopWakeupBatcher wakeups;
     final InboundMessageLimiter inboundLimiter;
     final LogWriter writer;
     final ReplicatedMachine machine;
@@ -86,7 +86,7 @@ final class RaftGroupComponents {
     final MessagesAwaitingPersist awaitingPersist = new MessagesAwaitingPersist();
     final PendingAdminCalls calls = new PendingAdminCalls();
     final LocalClusterSettings settings;
-    final ClusterControl cluster;
+    final RaftClusterAdmin cluster;
 
     /**
      * Wires the components together. None of them runs before {@link RaftEventLoop#start}.
@@ -106,18 +106,18 @@ final class RaftGroupComponents {
             ReplicatedMachineFactory machines,
             Consumer<Throwable> failed)
             throws IOException {
-        Environment environment = host.environment();
+        NodeEnvironment environment = host.environment();
         Options options = host.options();
         NodeMetrics metrics = host.metrics();
         this.host = host;
         this.failed = failed;
         this.thread = thread;
         this.mailbox = mailbox;
-        this.wakeups = new WakeupBatcher(mailbox);
+        this.wakeups = new EventLoopWakeupBatcher(mailbox);
         NodeRecord known = log.record();
         this.peers = new PeerMessenger(
                 known.storeId(), known.incarnation(), known.address(), host.transport(), known.clusterId(), metrics);
-        this.cluster = new ClusterControl(this, loop);
+        this.cluster = new RaftClusterAdmin(this, loop);
         this.settings = new LocalClusterSettings(options);
         this.observer = new EventLoopObserver(environment, options, known.storeId(), peers, metrics);
         this.machine = machines.open(new RaftReplicator(this, loop), cluster, peers);

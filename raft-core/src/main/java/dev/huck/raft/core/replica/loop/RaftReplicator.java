@@ -108,9 +108,9 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
-    public void machineRestarted(long appliedIndex, long told) {
+    public void machineRestarted(long appliedIndex, long restoreIndex) {
         group.observer.machineRebuilt(appliedIndex);
-        group.mailbox.post(new RaftEvent.StateMachineRebuilt(appliedIndex, told));
+        group.mailbox.post(new RaftEvent.StateMachineRebuilt(appliedIndex, restoreIndex));
     }
 
     @Override

@@ -5,8 +5,8 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
@@ -34,14 +34,14 @@ final class SnapshotCoordinator {
     private final Consumer<RaftEvent> events;
     private final Consumer<Runnable> loop;
     private final List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
-    private final Environment environment;
+    private final NodeEnvironment environment;
     /** Limits the rate at which snapshots are sent. Used only on the file thread. */
     private final ByteRateLimiter throttle;
 
     private boolean capturing;
 
     SnapshotCoordinator(
-            Environment environment,
+            NodeEnvironment environment,
             long bytesPerSecond,
             SnapshotStore files,
             EventThread fileThread,

@@ -4,7 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ public final class JoinClusterIdCheck {
 
     private final PeerMessenger peers;
     private final long self;
-    private final ContactPoints contacts;
+    private final ClusterContactAddresses contacts;
     private final EventThread thread;
     private final long callId;
     private final Consumer<Throwable> failed;
@@ -42,7 +42,7 @@ public final class JoinClusterIdCheck {
     public JoinClusterIdCheck(
             PeerMessenger peers,
             long self,
-            ContactPoints contacts,
+            ClusterContactAddresses contacts,
             EventThread thread,
             long callId,
             Consumer<Throwable> failed) {

@@ -9,10 +9,10 @@ import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
-import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public final class SelfRegistration {
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long NO_TIMEOUT = Long.MAX_VALUE / 2;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread thread;
     private final PeerMessenger peers;
     private final Member self;
@@ -45,9 +45,9 @@ public final class SelfRegistration {
     private final Consumer<ConfigurationChange> propose;
     private final Consumer<Throwable> failed;
 
-    private @Nullable ContactPoints joining;
+    private @Nullable ClusterContactAddresses joining;
     /** The members' addresses from {@code --join} or {@code --discover}; null if neither option is given. */
-    private @Nullable ContactPoints joinAddresses;
+    private @Nullable ClusterContactAddresses joinAddresses;
 
     /** Whether this node was started with {@code --expect}, to bootstrap a cluster with other nodes. */
     private boolean wasBootstrapped;
@@ -80,7 +80,7 @@ public final class SelfRegistration {
      * @param failed called with the error that stops the node
      */
     public SelfRegistration(
-            Environment environment,
+            NodeEnvironment environment,
             EventThread thread,
             PeerMessenger peers,
             Member self,
@@ -133,7 +133,7 @@ public final class SelfRegistration {
         }
     }
 
-    private @Nullable ContactPoints contacts(Options options, Optional<String> addresses) {
+    private @Nullable ClusterContactAddresses contacts(Options options, Optional<String> addresses) {
         return addresses.isPresent() || options.discover().isPresent()
                 ? peers.contacts(addresses.orElse(""), thread)
                 : null;
@@ -151,7 +151,7 @@ public final class SelfRegistration {
      * no other node knows this node.
      */
     private void askToJoin() {
-        ContactPoints contacts = joining;
+        ClusterContactAddresses contacts = joining;
         if (contacts == null) {
             return;
         }

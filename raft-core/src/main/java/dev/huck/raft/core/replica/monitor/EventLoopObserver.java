@@ -15,7 +15,7 @@ import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class EventLoopObserver {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final NodeMetrics metrics;
     private final PeerMessenger peers;
     private final long self;
@@ -52,7 +52,7 @@ public final class EventLoopObserver {
     private volatile @Nullable Long contactAt;
 
     public EventLoopObserver(
-            Environment environment, Options options, long self, PeerMessenger peers, NodeMetrics metrics) {
+            NodeEnvironment environment, Options options, long self, PeerMessenger peers, NodeMetrics metrics) {
         this.environment = environment;
         this.metrics = metrics;
         this.peers = peers;
@@ -81,7 +81,7 @@ public final class EventLoopObserver {
     public void started(DataLossCause loss, List<NodeEvent> found) {
         found.forEach(events::publish);
         if (loss != DataLossCause.NONE) {
-            events.publish(new NodeEvent.RecoveryBegan(StatusReports.name(loss)));
+            events.publish(new NodeEvent.RecoveryBegan(NodeStatusReports.name(loss)));
         }
     }
 
@@ -147,7 +147,7 @@ public final class EventLoopObserver {
         } else if (effect instanceof RaftEffect.ConfigurationChanged changed) {
             events.publish(new ConfigurationChanged(
                     changed.configuration().index(),
-                    StatusReports.members(changed.configuration(), view, self, applied)));
+                    NodeStatusReports.members(changed.configuration(), view, self, applied)));
         } else if (effect instanceof RaftEffect.StoreSnapshotChunk store) {
             metrics.add("snapshot_bytes_received", store.bytes().length);
         } else if (effect instanceof RaftEffect.RestoreStateMachine restore) {

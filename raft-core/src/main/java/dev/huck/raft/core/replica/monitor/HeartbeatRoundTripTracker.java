@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,13 +11,13 @@ import java.util.Map;
  * because they are answered at once, while entries must be synced first. Used only on the event-loop thread.
  */
 final class HeartbeatRoundTripTracker {
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final NodeMetrics metrics;
     private final Map<Long, PendingHeartbeat> pending = new HashMap<>();
 
     private record PendingHeartbeat(long round, long sentAt) {}
 
-    HeartbeatRoundTripTracker(Environment environment, NodeMetrics metrics) {
+    HeartbeatRoundTripTracker(NodeEnvironment environment, NodeMetrics metrics) {
         this.environment = environment;
         this.metrics = metrics;
     }

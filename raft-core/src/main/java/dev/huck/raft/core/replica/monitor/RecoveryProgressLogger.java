@@ -5,7 +5,7 @@ import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,12 +21,12 @@ public final class RecoveryProgressLogger {
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final PeerMessenger peers;
     private final Durability level;
     private long nextLogAt;
 
-    public RecoveryProgressLogger(Environment environment, PeerMessenger peers, Durability level) {
+    public RecoveryProgressLogger(NodeEnvironment environment, PeerMessenger peers, Durability level) {
         this.environment = environment;
         this.peers = peers;
         this.level = level;

@@ -2,8 +2,8 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
-import dev.huck.raft.core.consensus.invariant.LocalInvariantChecker;
-import dev.huck.raft.core.consensus.invariant.MemoryLimitsCheck;
+import dev.huck.raft.core.consensus.invariant.ConsensusMemoryLimitsCheck;
+import dev.huck.raft.core.consensus.invariant.SingleNodeInvariantChecker;
 import java.util.List;
 
 /**
@@ -11,13 +11,13 @@ import java.util.List;
  * iteration's effects is executed.
  */
 public final class RuntimeInvariantChecker {
-    private final LocalInvariantChecker invariants = new LocalInvariantChecker();
+    private final SingleNodeInvariantChecker invariants = new SingleNodeInvariantChecker();
     private final RaftInvariantView core;
-    private final MemoryLimitsCheck memory;
+    private final ConsensusMemoryLimitsCheck memory;
 
     public RuntimeInvariantChecker(Raft raft) {
         this.core = new RaftInvariantView(raft);
-        this.memory = new MemoryLimitsCheck(LocalInvariantChecker.THROW, raft.limits());
+        this.memory = new ConsensusMemoryLimitsCheck(SingleNodeInvariantChecker.THROW, raft.limits());
     }
 
     public void checkAfter(List<RaftEffect> effects) {

@@ -3,7 +3,7 @@ package dev.huck.raft.core.replica.peer;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -33,7 +33,12 @@ public final class DuplicateNodeDetector {
      * @param since when the previous address was first probed
      */
     record AddressClaim(
-            long store, Incarnation incarnation, String newAddress, String oldAddress, long since, long call) {}
+            long store,
+            DataDirectoryIncarnation incarnation,
+            String newAddress,
+            String oldAddress,
+            long since,
+            long call) {}
 
     /**
      * @param random seeds the request ids, so that late answers to an earlier start of this node are ignored
@@ -55,7 +60,7 @@ public final class DuplicateNodeDetector {
      *
      * @param claimed the incarnation that the sender claims
      */
-    boolean admits(long store, Incarnation claimed, String address, Configuration configuration) {
+    boolean admits(long store, DataDirectoryIncarnation claimed, String address, Configuration configuration) {
         Member member = configuration.member(store);
         String oldAddress = knownAddresses.getOrDefault(store, member == null ? address : member.address());
         AddressClaim claim = claims.get(store);

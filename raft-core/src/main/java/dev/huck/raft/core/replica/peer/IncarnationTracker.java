@@ -5,7 +5,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import java.util.HashMap;
@@ -33,21 +33,21 @@ public final class IncarnationTracker {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
     private final long self;
-    private final Incarnation own;
+    private final DataDirectoryIncarnation own;
     private final AtomicBoolean heard;
     private final BiConsumer<UnaryOperator<NodeRecord>, Runnable> changeRecord;
     private final PeerMessenger peers;
     private final DuplicateNodeDetector duplicates;
     private final Consumer<Runnable> loop;
     private final Consumer<RaftMessage> deliver;
-    private final Map<Long, Incarnation> seen = new ConcurrentHashMap<>();
+    private final Map<Long, DataDirectoryIncarnation> seen = new ConcurrentHashMap<>();
     private final Map<Long, PendingIncarnation> pending = new HashMap<>();
     private final DeferredMessageBuffer deferred = new DeferredMessageBuffer();
-    private final Map<Long, Incarnation> refused = new HashMap<>();
+    private final Map<Long, DataDirectoryIncarnation> refused = new HashMap<>();
     private boolean isNotifiedOutdated;
 
     /** A member's new incarnation that is still being written to disk. */
-    private record PendingIncarnation(Incarnation incarnation, Configuration configuration) {}
+    private record PendingIncarnation(DataDirectoryIncarnation incarnation, Configuration configuration) {}
 
     public IncarnationTracker(
             NodeRecord record,
@@ -78,7 +78,7 @@ public final class IncarnationTracker {
 
     /** The recorded run id of a member; 0 for none. Thread-safe. */
     public long runIdOf(long store) {
-        Incarnation known = seen.get(store);
+        DataDirectoryIncarnation known = seen.get(store);
         return known == null ? 0 : known.run();
     }
 
@@ -100,9 +100,9 @@ public final class IncarnationTracker {
     /** Handles a message for which {@link #isKnown} is false. */
     public void onUnverifiedMessage(PeerEnvelope envelope, RaftMessage message, Configuration configuration) {
         long from = message.from();
-        Incarnation claimed = envelope.incarnation();
+        DataDirectoryIncarnation claimed = envelope.incarnation();
         PendingIncarnation waiting = pending.get(from);
-        Incarnation newest = newest(from);
+        DataDirectoryIncarnation newest = newest(from);
         if (!isAuthentic(envelope, from, configuration)) {
             return;
         }
@@ -120,7 +120,7 @@ public final class IncarnationTracker {
         }
     }
 
-    private @Nullable Incarnation newest(long store) {
+    private @Nullable DataDirectoryIncarnation newest(long store) {
         PendingIncarnation waiting = pending.get(store);
         return waiting == null ? seen.get(store) : waiting.incarnation;
     }
@@ -130,8 +130,8 @@ public final class IncarnationTracker {
      * beside the original. The addresses of non-members are not checked.
      */
     public boolean isAuthentic(PeerEnvelope envelope, long store, Configuration configuration) {
-        Incarnation claimed = envelope.incarnation();
-        Incarnation newest = newest(store);
+        DataDirectoryIncarnation claimed = envelope.incarnation();
+        DataDirectoryIncarnation newest = newest(store);
         if (newest != null && claimed.number() <= newest.number() && !claimed.equals(newest)) {
             refuse(envelope.senderAddress(), store, claimed, newest);
             return false;
@@ -147,7 +147,7 @@ public final class IncarnationTracker {
     public void onStatusAnswer(MemberStatusMessage.StatusReply answer, String sender) {
         DuplicateNodeDetector.AddressClaim copy = duplicates.findDuplicate(answer, sender);
         if (copy != null) {
-            Incarnation newest = newest(copy.store());
+            DataDirectoryIncarnation newest = newest(copy.store());
             refuse(copy.newAddress(), copy.store(), copy.incarnation(), newest == null ? copy.incarnation() : newest);
         }
     }
@@ -168,9 +168,12 @@ public final class IncarnationTracker {
      * Returns the recorded incarnations with one added or replaced. If the record is full, former members are dropped
      * first.
      */
-    private static Map<Long, Incarnation> with(
-            Map<Long, Incarnation> before, long store, Incarnation newest, Configuration configuration) {
-        Map<Long, Incarnation> after = new TreeMap<>(before);
+    private static Map<Long, DataDirectoryIncarnation> with(
+            Map<Long, DataDirectoryIncarnation> before,
+            long store,
+            DataDirectoryIncarnation newest,
+            Configuration configuration) {
+        Map<Long, DataDirectoryIncarnation> after = new TreeMap<>(before);
         if (after.size() >= NodeRecord.MAX_SEEN) {
             after.keySet().removeIf(other -> configuration.member(other) == null);
         }
@@ -180,18 +183,18 @@ public final class IncarnationTracker {
         return after;
     }
 
-    private void onRecorded(long from, Incarnation incarnation) {
+    private void onRecorded(long from, DataDirectoryIncarnation incarnation) {
         PendingIncarnation waiting = pending.get(from);
         if (waiting != null && waiting.incarnation.equals(incarnation)) {
             pending.remove(from);
-            Map<Long, Incarnation> after = with(seen, from, incarnation, waiting.configuration);
+            Map<Long, DataDirectoryIncarnation> after = with(seen, from, incarnation, waiting.configuration);
             seen.keySet().retainAll(after.keySet());
             seen.putAll(after);
             deferred.take(from).forEach(deliver);
         }
     }
 
-    private void refuse(String address, long from, Incarnation claimed, Incarnation newest) {
+    private void refuse(String address, long from, DataDirectoryIncarnation claimed, DataDirectoryIncarnation newest) {
         if (!claimed.equals(refused.put(from, claimed))) {
             LOG.warn(
                     "refused from {}: incarnation {} of store {}, although {} is known: an old copy of a directory,"
@@ -209,7 +212,8 @@ public final class IncarnationTracker {
      * elsewhere.
      */
     public void onOutdatedNotice(OutdatedIncarnation notice, String sender, Consumer<Throwable> failed) {
-        boolean isAboutThisRun = notice.storeId() == self && own.equals(new Incarnation(notice.number(), notice.run()));
+        boolean isAboutThisRun =
+                notice.storeId() == self && own.equals(new DataDirectoryIncarnation(notice.number(), notice.run()));
         if (isAboutThisRun && !isNotifiedOutdated) {
             isNotifiedOutdated = true;
             failed.accept(new HuckException.StorageFailed(

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.DigestMessage;
@@ -11,7 +11,7 @@ import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Sends and receives peer messages. Knows the nodes' addresses, encodes outgoing messages as frames, decodes incoming
  * frames, and refuses those meant for another node or cluster.
  */
-public final class PeerMessenger implements DigestChannel {
+public final class PeerMessenger implements StateDigestChannel {
     /** The id of the Raft group; a node has exactly one group. */
     private static final long GROUP_ID = 0;
 
@@ -44,7 +44,7 @@ public final class PeerMessenger implements DigestChannel {
 
     private final NodeMetrics metrics;
     private final long self;
-    private final Incarnation incarnation;
+    private final DataDirectoryIncarnation incarnation;
     private final String address;
     private final Transport transport;
     /** The newest protocol version that this node supports, or is limited to. */
@@ -62,7 +62,7 @@ public final class PeerMessenger implements DigestChannel {
 
     public PeerMessenger(
             long self,
-            Incarnation incarnation,
+            DataDirectoryIncarnation incarnation,
             String address,
             Transport transport,
             long clusterId,
@@ -125,8 +125,8 @@ public final class PeerMessenger implements DigestChannel {
     /**
      * Returns the contact points for joining a cluster, given a comma-separated list of host:port, which may be empty.
      */
-    public ContactPoints contacts(String addresses, EventThread stage) {
-        return new ContactPoints(addresses, transport::places, () -> found.get(), stage);
+    public ClusterContactAddresses contacts(String addresses, EventThread thread) {
+        return new ClusterContactAddresses(addresses, transport::places, () -> found.get(), thread);
     }
 
     /** The address of a member, or of another node heard from; null if unknown. */

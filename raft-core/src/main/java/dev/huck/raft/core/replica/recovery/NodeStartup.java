@@ -16,8 +16,8 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.Environment;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
@@ -44,7 +44,7 @@ public final class NodeStartup {
      * Reads or creates the node's identity, records whether the node may have lost entries, and syncs the node file.
      */
     public static NodeRecord loadOrCreateIdentity(
-            Environment environment,
+            NodeEnvironment environment,
             Options options,
             NodeFile file,
             @Nullable NodeRecord before,
@@ -73,7 +73,7 @@ public final class NodeStartup {
                     randomNonZeroId(environment),
                     address,
                     new HardState(clusterId == 0 ? 0 : 1, 0),
-                    Incarnation.NONE,
+                    DataDirectoryIncarnation.NONE,
                     true, // A new node has no earlier incarnation that a peer would have to acknowledge.
                     false,
                     true,
@@ -94,7 +94,7 @@ public final class NodeStartup {
         // could overtake.
         if (record.heard() || record.seen().isEmpty()) {
             record = record.withIncarnation(
-                    new Incarnation(record.incarnation().number() + 1, randomNonZeroId(environment)));
+                    new DataDirectoryIncarnation(record.incarnation().number() + 1, randomNonZeroId(environment)));
         }
         // The record is marked unclean and synced before any entry is acknowledged. Until it has recovered, a node
         // keeps the boot id of the last run in which it had lost nothing.
@@ -185,7 +185,7 @@ public final class NodeStartup {
         }
     }
 
-    private static long randomNonZeroId(Environment environment) {
+    private static long randomNonZeroId(NodeEnvironment environment) {
         long id = environment.random().nextLong();
         return id == 0 ? 1 : id;
     }

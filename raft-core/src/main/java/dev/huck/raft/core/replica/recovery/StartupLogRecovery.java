@@ -9,7 +9,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.SalvagedTail;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.CorruptNodeFileException;
 import dev.huck.raft.core.platform.storage.CorruptSalvagedTailException;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -38,7 +38,7 @@ public final class StartupLogRecovery implements AutoCloseable {
 
     private static final long COPY_BATCH_BYTES = 1 << 20;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final NodeFile file;
     private final Durability level;
     private final List<NodeEvent> events = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class StartupLogRecovery implements AutoCloseable {
     private boolean isTruncated;
     private boolean isReplaced;
 
-    private StartupLogRecovery(Environment environment, NodeFile file, Durability level) {
+    private StartupLogRecovery(NodeEnvironment environment, NodeFile file, Durability level) {
         this.environment = environment;
         this.file = file;
         this.level = level;
@@ -61,7 +61,7 @@ public final class StartupLogRecovery implements AutoCloseable {
      * @throws IOException if the log can't be opened for a reason other than damage, if the node file is missing, or if
      *     the log has a later term than the node file
      */
-    public static StartupLogRecovery open(Environment environment, NodeFile file, Durability option)
+    public static StartupLogRecovery open(NodeEnvironment environment, NodeFile file, Durability option)
             throws IOException {
         NodeRecord record = file.record();
         StartupLogRecovery log =

@@ -35,19 +35,19 @@ final class ForwardingCodec {
 
     private ForwardingCodec() {}
 
-    static void write(FrameWriter out, OpenLink m) {
+    static void write(PeerFrameWriter out, OpenLink m) {
         writeHeader(out, OPEN, m);
         out.i64(m.term());
         out.i64(m.nonce());
     }
 
-    static void write(FrameWriter out, LinkOpened m) {
+    static void write(PeerFrameWriter out, LinkOpened m) {
         writeHeader(out, OPENED, m);
         out.i64(m.nonce());
         out.i64(m.link());
     }
 
-    static void write(FrameWriter out, CommandBatch m) {
+    static void write(PeerFrameWriter out, CommandBatch m) {
         writeHeader(out, COMMANDS, m);
         out.i64(m.link());
         out.i64(m.sequence());
@@ -63,7 +63,7 @@ final class ForwardingCodec {
         }
     }
 
-    static void write(FrameWriter out, ReplyBatch m) {
+    static void write(PeerFrameWriter out, ReplyBatch m) {
         writeHeader(out, ANSWERS, m);
         out.i64(m.link());
         out.i32(m.answers().size());
@@ -74,19 +74,19 @@ final class ForwardingCodec {
         }
     }
 
-    static void write(FrameWriter out, LinkClosed m) {
+    static void write(PeerFrameWriter out, LinkClosed m) {
         writeHeader(out, CLOSED, m);
         out.i64(m.link());
         out.i64(m.taken());
     }
 
-    static void write(FrameWriter out, ClientDisconnected m) {
+    static void write(PeerFrameWriter out, ClientDisconnected m) {
         writeHeader(out, LEFT, m);
         out.i64(m.link());
         out.i64(m.connection());
     }
 
-    static void write(FrameWriter out, OutstandingCommands m) {
+    static void write(PeerFrameWriter out, OutstandingCommands m) {
         writeHeader(out, EXPECTED, m);
         out.i64(m.link());
         out.i64(m.next());
@@ -94,12 +94,12 @@ final class ForwardingCodec {
         write(out, m.others());
     }
 
-    private static void write(FrameWriter out, List<Long> sequences) {
+    private static void write(PeerFrameWriter out, List<Long> sequences) {
         out.i32(sequences.size());
         sequences.forEach(out::i64);
     }
 
-    private static void writeHeader(FrameWriter out, byte type, ForwardingMessage message) {
+    private static void writeHeader(PeerFrameWriter out, byte type, ForwardingMessage message) {
         out.i8(type);
         out.i64(message.from());
         out.i64(message.to());
@@ -109,7 +109,7 @@ final class ForwardingCodec {
         return (type >= OPEN && type <= CLOSED) || type == LEFT || type == EXPECTED;
     }
 
-    static ForwardingMessage read(byte type, FrameReader in) throws MalformedFrameException {
+    static ForwardingMessage read(byte type, PeerFrameReader in) throws MalformedFrameException {
         long from = in.i64();
         long to = in.i64();
         return switch (type) {
@@ -124,7 +124,7 @@ final class ForwardingCodec {
         };
     }
 
-    private static List<ForwardedCommand> items(FrameReader in) throws MalformedFrameException {
+    private static List<ForwardedCommand> items(PeerFrameReader in) throws MalformedFrameException {
         int count = count(in, ITEM_HEADER);
         List<ForwardedCommand> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -157,7 +157,7 @@ final class ForwardingCodec {
         }
     }
 
-    private static List<ForwardedReply> answers(FrameReader in) throws MalformedFrameException {
+    private static List<ForwardedReply> answers(PeerFrameReader in) throws MalformedFrameException {
         int count = count(in, ANSWER_HEADER);
         List<ForwardedReply> answers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -166,7 +166,7 @@ final class ForwardingCodec {
         return answers;
     }
 
-    private static List<Long> sequences(FrameReader in) throws MalformedFrameException {
+    private static List<Long> sequences(PeerFrameReader in) throws MalformedFrameException {
         int count = in.i32();
         if (count < 0 || count > in.remaining() / Long.BYTES) {
             throw new MalformedFrameException("nonsense: " + count + " places in " + in.remaining() + " bytes");
@@ -178,7 +178,7 @@ final class ForwardingCodec {
         return sequences;
     }
 
-    private static int count(FrameReader in, int minBytesEach) throws MalformedFrameException {
+    private static int count(PeerFrameReader in, int minBytesEach) throws MalformedFrameException {
         int count = in.i32();
         if (count < 1 || count > in.remaining() / minBytesEach) {
             throw new MalformedFrameException("nonsense: " + count + " parts in " + in.remaining() + " bytes");

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -52,9 +52,9 @@ public final class PeerCodec {
      * @throws ArithmeticException when it is longer than 2 GiB
      */
     public static List<ByteBuffer> encodeInParts(PeerEnvelope envelope) {
-        FrameWriter measure = new FrameWriter(null);
+        PeerFrameWriter measure = new PeerFrameWriter(null);
         write(measure, envelope);
-        FrameWriter out = new FrameWriter(ByteBuffer.allocate(measure.written() + CHECKSUM));
+        PeerFrameWriter out = new PeerFrameWriter(ByteBuffer.allocate(measure.written() + CHECKSUM));
         write(out, envelope);
         return out.finish();
     }
@@ -87,7 +87,7 @@ public final class PeerCodec {
         if (ByteBuffer.wrap(frame).getInt(end) != checksum(frame, end)) {
             throw new MalformedFrameException("bad checksum over " + end + " bytes");
         }
-        FrameReader in = new FrameReader(frame, end);
+        PeerFrameReader in = new PeerFrameReader(frame, end);
         int version = in.u16();
         if (version < 1 || version > newest) {
             throw new MalformedFrameException("protocol version " + version + " unknown; this node speaks "
@@ -97,17 +97,17 @@ public final class PeerCodec {
         long groupId = in.i64();
         long receiver = in.i64();
         String senderAddress = in.text();
-        Incarnation incarnation = new Incarnation(in.i64(), in.i64());
+        DataDirectoryIncarnation incarnation = new DataDirectoryIncarnation(in.i64(), in.i64());
         long heard = in.i64();
-        PeerMessage message = MessageDecoder.read(in, version);
+        PeerMessage message = PeerMessageDecoder.read(in, version);
         if (in.remaining() > 0) {
             throw new MalformedFrameException("nonsense: " + in.remaining() + " bytes after the message");
         }
         return new PeerEnvelope(clusterId, groupId, receiver, senderAddress, incarnation, heard, message);
     }
 
-    private static void write(FrameWriter out, PeerEnvelope envelope) {
-        out.i16(MessageDecoder.version(envelope.message()));
+    private static void write(PeerFrameWriter out, PeerEnvelope envelope) {
+        out.i16(PeerMessageDecoder.version(envelope.message()));
         out.i64(envelope.clusterId());
         out.i64(envelope.groupId());
         out.i64(envelope.receiver());
@@ -115,7 +115,7 @@ public final class PeerCodec {
         out.i64(envelope.incarnation().number());
         out.i64(envelope.incarnation().run());
         out.i64(envelope.heard());
-        envelope.message().handle(new MessageEncoder(out));
+        envelope.message().handle(new PeerMessageEncoder(out));
     }
 
     private static int checksum(byte[] frame, int length) {

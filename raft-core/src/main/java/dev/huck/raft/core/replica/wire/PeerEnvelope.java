@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 
 /**
  * A message between nodes, with the header fields that are needed to deliver it and to reject messages that are not
@@ -20,6 +20,6 @@ public record PeerEnvelope(
         long groupId,
         long receiver,
         String senderAddress,
-        Incarnation incarnation,
+        DataDirectoryIncarnation incarnation,
         long heard,
         PeerMessage message) {}

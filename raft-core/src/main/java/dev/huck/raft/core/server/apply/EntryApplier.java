@@ -10,14 +10,14 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
-import dev.huck.raft.core.server.machine.CommandContext;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
-import dev.huck.raft.core.server.machine.StateListener;
+import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class EntryApplier {
     private final ReplicatedState state;
     private final WriteResponder writes;
-    private final RequestDispatcher dispatcher;
+    private final ReplicationRequestDispatcher dispatcher;
     private final BlockedClients blockedClients;
     private final CommandLatencyRecorder times;
     private final BlockedCommandWaker waker;
     private final StateMachineRebuilder rebuilder;
     private final NodeMetrics metrics;
-    private final StateListener listener;
-    private final CommandContext context;
+    private final ReplicatedStateListener listener;
+    private final AppliedWriteContext context;
     private final StuckCommandDetector stuckCommandDetector = new StuckCommandDetector();
 
     /**
@@ -48,15 +48,15 @@ final class EntryApplier {
      */
     EntryApplier(
             ReplicatedState state,
-            CommandContext context,
+            AppliedWriteContext context,
             WriteResponder writes,
-            RequestDispatcher dispatcher,
+            ReplicationRequestDispatcher dispatcher,
             BlockedClients blockedClients,
             CommandLatencyRecorder times,
             BlockedCommandWaker waker,
             StateMachineRebuilder rebuilder,
             NodeMetrics metrics,
-            StateListener listener) {
+            ReplicatedStateListener listener) {
         this.state = state;
         this.writes = writes;
         this.dispatcher = dispatcher;
@@ -153,8 +153,8 @@ final class EntryApplier {
         for (; next(calls); count++) {
             stuckCommandDetector.commandStarted(entry.index(), count);
             context.moveTo(count);
-            QueuedOperation operation =
-                    operations == null || count >= operations.length ? null : (QueuedOperation) operations[count];
+            QueuedClientCommand operation =
+                    operations == null || count >= operations.length ? null : (QueuedClientCommand) operations[count];
             operation = operation == null ? dispatcher.findForwarded(calls) : operation;
             if (operation == null || !writes.answer(operation, calls, context)) {
                 writes.run(calls, context);
@@ -175,10 +175,10 @@ final class EntryApplier {
     }
 
     private void afterInternalCommand(Command command) throws StateMachineFault {
-        if (InternalCommands.isTick(command)) {
+        if (InternalLogCommands.isTick(command)) {
             waker.expire(context);
-        } else if (InternalCommands.isUnblock(command)) {
-            waker.unblock(InternalCommands.targetOf(command), command.is(3, "error"), context);
+        } else if (InternalLogCommands.isUnblock(command)) {
+            waker.unblock(InternalLogCommands.targetOf(command), command.is(3, "error"), context);
         }
     }
 
@@ -206,7 +206,7 @@ final class EntryApplier {
         for (ClientRequest operation : operations) {
             if (operation != null) {
                 dispatcher.fail(
-                        (QueuedOperation) operation,
+                        (QueuedClientCommand) operation,
                         "UNKNOWN the command is committed at index " + index + ", but this node's machine failed before"
                                 + " its result was known; check whether it was applied before retrying");
             }

@@ -10,17 +10,17 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.StalenessTracker;
-import dev.huck.raft.core.server.machine.TickScheduler;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,25 +35,25 @@ final class ReadExecutor {
 
     static final String REPLY_BUFFER_FULL = "BUSY too many replies are waiting for a slow command; nothing was read";
 
-    private final PendingConnections pending;
+    private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
     private final Replicator replicator;
     private final NodeMetrics metrics;
     private final CommandLatencyRecorder times;
-    private final Environment environment;
-    private final TickScheduler tickScheduler;
+    private final NodeEnvironment environment;
+    private final ReplicatedTimeTickScheduler tickScheduler;
     private final long lagTimeoutNanos;
     private final StalenessTracker staleness = new StalenessTracker();
     private final RecordingApplier applier = new RecordingApplier();
 
     ReadExecutor(
-            PendingConnections pending,
+            ConnectionsAwaitingProcessing pending,
             ReplicatedState state,
             Replicator replicator,
             NodeMetrics metrics,
             CommandLatencyRecorder times,
-            Environment environment,
-            TickScheduler tickScheduler,
+            NodeEnvironment environment,
+            ReplicatedTimeTickScheduler tickScheduler,
             Options options) {
         this.pending = pending;
         this.state = state;
@@ -75,7 +75,7 @@ final class ReadExecutor {
      * read arrived and is committed, so the state is recent enough at every consistency level, unless the read names a
      * higher minimum index.
      */
-    void answerBefore(QueuedOperation write, QueuedOperation read, ReplySink sink, boolean atHead) {
+    void answerBefore(QueuedClientCommand write, QueuedClientCommand read, ReplySink sink, boolean atHead) {
         ReplyQueue replies = read.replies;
         if (read.minIndex > state.readContext().index()) {
             replies.guard().refuse(sink, notAppliedError(read.minIndex));
@@ -88,7 +88,7 @@ final class ReadExecutor {
     }
 
     /** Answers the read at the head of a queue; returns false if the read has to wait. */
-    boolean answer(ReplyQueue replies, QueuedOperation read, ReplySink sink) {
+    boolean answer(ReplyQueue replies, QueuedClientCommand read, ReplySink sink) {
         String suspect = state.outOfServiceError();
         if (suspect != null) {
             replies.guard().refuse(sink, suspect);
@@ -127,7 +127,7 @@ final class ReadExecutor {
         return true;
     }
 
-    private static String metricName(QueuedOperation read) {
+    private static String metricName(QueuedClientCommand read) {
         if (read.consistency == Consistency.HIGH) {
             return "reads_high";
         }
@@ -138,7 +138,7 @@ final class ReadExecutor {
      * Returns the error for a read that has waited too long for its index to be applied; empty while the read should
      * keep waiting.
      */
-    private String lagError(QueuedOperation read, long needed) {
+    private String lagError(QueuedClientCommand read, long needed) {
         return isOverdue(read, lagTimeoutNanos) ? notAppliedError(needed) : "";
     }
 
@@ -147,7 +147,7 @@ final class ReadExecutor {
                 + "; nothing was read, try again later or ask another node";
     }
 
-    private boolean isStale(QueuedOperation read) {
+    private boolean isStale(QueuedClientCommand read) {
         if (read.maxStale < 0 || read.consistency != Consistency.LOW) {
             return false;
         }
@@ -162,7 +162,7 @@ final class ReadExecutor {
         return true;
     }
 
-    private String stalenessError(QueuedOperation read) {
+    private String stalenessError(QueuedClientCommand read) {
         return isOverdue(read, replicator.commitIndexTimeoutNanos())
                 ? "CLUSTERDOWN this node " + staleness.describeAge(environment.nanoTime())
                         + ", but the read allows at most "
@@ -171,7 +171,7 @@ final class ReadExecutor {
                 : "";
     }
 
-    private boolean isOverdue(QueuedOperation read, long timeoutNanos) {
+    private boolean isOverdue(QueuedClientCommand read, long timeoutNanos) {
         long now = environment.nanoTime();
         if (!read.isLagging) {
             read.isLagging = true;
@@ -186,7 +186,7 @@ final class ReadExecutor {
         return one - other > 0 ? one : other;
     }
 
-    private void runRead(QueuedOperation read, ReplySink sink, @Nullable QueuedOperation before) {
+    private void runRead(QueuedClientCommand read, ReplySink sink, @Nullable QueuedClientCommand before) {
         ReplyQueue replies = read.replies;
         if (maySeeLaterWrite(read, before)) {
             replies.guard().refuse(sink, LATER_WRITE_VISIBLE);
@@ -206,12 +206,12 @@ final class ReadExecutor {
      * {@code UNKNOWN}, a write included in an installed snapshot, or a write that the leader executed while this read
      * was forwarded and returned.
      */
-    private boolean maySeeLaterWrite(QueuedOperation read, @Nullable QueuedOperation before) {
+    private boolean maySeeLaterWrite(QueuedClientCommand read, @Nullable QueuedClientCommand before) {
         boolean replaced = read.epoch != state.epoch();
         if (!replaced && !read.wasReturned && read.replies.unknownWrites == 0) {
             return false;
         }
-        for (QueuedOperation later = read.next; later != null && later != before; later = later.next) {
+        for (QueuedClientCommand later = read.next; later != null && later != before; later = later.next) {
             boolean executed = read.wasReturned && later.forward && later.state == OperationState.DONE;
             if (later.kind == OperationType.WRITE && (replaced || later.outcomeUnknown || executed)) {
                 return true;
@@ -220,7 +220,7 @@ final class ReadExecutor {
         return false;
     }
 
-    private void run(QueuedOperation read, ReplyGuard guard, ReplySink sink) {
+    private void run(QueuedClientCommand read, ExactlyOneReplyGuard guard, ReplySink sink) {
         Command command = read.command;
         if (command == null) {
             throw new AssertionError("a read without a command");
@@ -246,7 +246,7 @@ final class ReadExecutor {
         guard.end(command);
     }
 
-    private void routeAgain(QueuedOperation read, Command command, Machine machine) {
+    private void routeAgain(QueuedClientCommand read, Command command, Machine machine) {
         applier.reset();
         machine.command(applier, command);
         if (applier.call() != RecordingApplier.ApplierMethod.READ) {

@@ -2,10 +2,10 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
@@ -13,10 +13,10 @@ import dev.huck.raft.core.server.forwarding.HeldLeaderReplies;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.DeliveryListener;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -54,15 +54,15 @@ public final class ReplyScheduler {
     private final ReplicatedState state;
     private final Replicator replicator;
     private final Consumer<Runnable> inbox;
-    private final Environment environment;
-    private final PendingConnections pending;
-    private final RequestDispatcher dispatcher;
+    private final NodeEnvironment environment;
+    private final ConnectionsAwaitingProcessing pending;
+    private final ReplicationRequestDispatcher dispatcher;
     private final ReadExecutor reads;
     private final CommandLatencyRecorder times;
     private final BlockedClients waiting;
     private final DeliveryAckSender deliveryAcks;
-    private final HeldLeaderReplies<QueuedOperation> heldLeaderReplies =
-            new HeldLeaderReplies<>(QueuedOperation::isDecided);
+    private final HeldLeaderReplies<QueuedClientCommand> heldLeaderReplies =
+            new HeldLeaderReplies<>(QueuedClientCommand::isDecided);
 
     private long unflushed;
     /** The reply bytes flushed in the current batch. */
@@ -78,9 +78,9 @@ public final class ReplyScheduler {
             ReplicatedState state,
             Replicator replicator,
             Consumer<Runnable> inbox,
-            Environment environment,
-            PendingConnections pending,
-            RequestDispatcher dispatcher,
+            NodeEnvironment environment,
+            ConnectionsAwaitingProcessing pending,
+            ReplicationRequestDispatcher dispatcher,
             ReadExecutor reads,
             BlockedClients waiting,
             CommandLatencyRecorder times,
@@ -124,7 +124,7 @@ public final class ReplyScheduler {
     }
 
     /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
-    void onLeaderReply(QueuedOperation operation, long index, byte[] reply) {
+    void onLeaderReply(QueuedClientCommand operation, long index, byte[] reply) {
         if (operation.state == OperationState.WAITING
                 && index > state.index()
                 && ForwardedWriteTracker.isAnsweredLocally(operation)) {
@@ -136,11 +136,11 @@ public final class ReplyScheduler {
         }
     }
 
-    private void relay(HeldLeaderReplies.HeldReply<QueuedOperation> held) {
+    private void relay(HeldLeaderReplies.HeldReply<QueuedClientCommand> held) {
         relay(held.write(), held.index(), held.reply());
     }
 
-    private void relay(QueuedOperation operation, long index, byte[] reply) {
+    private void relay(QueuedClientCommand operation, long index, byte[] reply) {
         if (operation.state == OperationState.WAITING) {
             ReplyQueue replies = operation.replies;
             if (reply.length == 0) {
@@ -175,7 +175,7 @@ public final class ReplyScheduler {
                 return;
             } catch (OutOfMemoryError e) {
                 recorded.rewind(0);
-                recorded.error(ReplyGuard.TOO_LONG);
+                recorded.error(ExactlyOneReplyGuard.TOO_LONG);
                 waiting.markOrphaned(operation);
             }
             operation.index = index;
@@ -207,10 +207,10 @@ public final class ReplyScheduler {
     }
 
     /**
-     * Fails a blocking write whose client {@linkplain QueuedOperation#isAbandonedByClient counts as disconnected}, before the write
+     * Fails a blocking write whose client {@linkplain QueuedClientCommand#isAbandonedByClient counts as disconnected}, before the write
      * can pop an element.
      */
-    void failForDepartedClient(QueuedOperation write) {
+    void failForDepartedClient(QueuedClientCommand write) {
         if (write.state == OperationState.WAITING) {
             if (write.forward) {
                 replicator.onClientLeft(write);
@@ -269,7 +269,7 @@ public final class ReplyScheduler {
      * Marks an operation as executed. Its reply stays buffered until the earlier operations are answered, or becomes an
      * error if memory is short.
      */
-    static void markDone(QueuedOperation operation) {
+    static void markDone(QueuedClientCommand operation) {
         RecordedReply recorded = operation.recorded;
         if (recorded != null && (recorded.isTooLong() || !operation.replies.chargeBufferedReply(recorded))) {
             operation.state = OperationState.FAILED;
@@ -306,7 +306,7 @@ public final class ReplyScheduler {
         while (done < pending.touchedCount() && flushed < MAX_BYTES_PER_BATCH) {
             ReplyQueue replies = pending.touchedAt(done++);
             long share = replies.canAnswerMore() ? flushed + MAX_CONNECTION_BYTES_PER_BATCH : flushed;
-            QueuedOperation head = replies.queue.head();
+            QueuedClientCommand head = replies.queue.head();
             while (head != null && flushed < share && answer(replies, head)) {
                 pop(replies);
                 head = replies.queue.head();
@@ -337,7 +337,7 @@ public final class ReplyScheduler {
     }
 
     /** Answers the operation at the head of a connection's queue; returns false if the operation has to wait. */
-    boolean answer(ReplyQueue replies, QueuedOperation head) {
+    boolean answer(ReplyQueue replies, QueuedClientCommand head) {
         if (head.state == OperationState.FAILED && head.isAbandonedByClient()) {
             dispatcher.failUndispatched(replies); // The command was failed because its client is leaving.
             flush(replies);
@@ -357,7 +357,7 @@ public final class ReplyScheduler {
         }
     }
 
-    private boolean answer(ReplyQueue replies, QueuedOperation head, ReplySink sink) {
+    private boolean answer(ReplyQueue replies, QueuedClientCommand head, ReplySink sink) {
         return switch (head.state) {
             case FAILED -> {
                 replies.guard().refuse(sink, String.valueOf(head.error));
@@ -387,8 +387,8 @@ public final class ReplyScheduler {
      * Arranges the delivery acknowledgement for a reply that was written to its connection, unless the operation is
      * orphaned.
      */
-    void trackDelivery(QueuedOperation operation) {
-        DeliveryListener ack = operation.deliveryListener;
+    void trackDelivery(QueuedClientCommand operation) {
+        ReplyDeliveryListener ack = operation.deliveryListener;
         if (ack != null && !operation.isOrphan) {
             deliveryAcks.expectAck();
             operation.replies.whenSent(() -> inbox.accept(ack::delivered));
@@ -399,7 +399,7 @@ public final class ReplyScheduler {
      * Handles the head operation of a disconnected client: a write continues, a read is dropped, and asynchronous work
      * is still started. Returns whether the operation can be removed.
      */
-    private boolean abandon(QueuedOperation head) {
+    private boolean abandon(QueuedClientCommand head) {
         if (head.kind == OperationType.LOCAL
                 && head.state == OperationState.READY
                 && head.starter != null
@@ -426,7 +426,7 @@ public final class ReplyScheduler {
         return head.kind != OperationType.WRITE || head.state != OperationState.WAITING;
     }
 
-    private boolean answerLocal(ReplyQueue replies, QueuedOperation head, ReplySink sink) {
+    private boolean answerLocal(ReplyQueue replies, QueuedClientCommand head, ReplySink sink) {
         if (head.local != null) {
             replies.write(sink, head.local);
             return true;
@@ -435,7 +435,7 @@ public final class ReplyScheduler {
         return false;
     }
 
-    private void start(QueuedOperation local) {
+    private void start(QueuedClientCommand local) {
         local.state = OperationState.WAITING;
         local.start(answer -> inbox.accept(() -> {
             if (local.state == OperationState.WAITING) {

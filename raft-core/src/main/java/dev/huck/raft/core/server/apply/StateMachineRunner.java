@@ -11,43 +11,43 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.ClientRequest;
-import dev.huck.raft.core.engine.DigestChannel;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
-import dev.huck.raft.core.server.acl.PublishedUserTable;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
-import dev.huck.raft.core.server.blocking.UndeliveredElementRestorer;
+import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
 import dev.huck.raft.core.server.divergence.DivergenceDetector;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.ReplicatedStateListener;
+import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.SnapshotTaker;
-import dev.huck.raft.core.server.machine.StateListener;
-import dev.huck.raft.core.server.machine.TickScheduler;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.io.IOException;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final ReplicatedState state;
     private final ReplyScheduler replyScheduler;
     private final DeliveryAckSender deliveryAcks;
-    private final RequestDispatcher dispatcher;
+    private final ReplicationRequestDispatcher dispatcher;
     private final SnapshotTaker snapshots;
     private final DivergenceDetector divergenceDetector;
     /**
@@ -87,19 +87,19 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     private final PubSubService pubSub;
     private final Authenticator authenticator;
-    private final PublishedUserTable users;
+    private final AuthenticationUserTable users;
     private final ConnectedClients clients;
-    private final PendingConnections pending;
+    private final ConnectionsAwaitingProcessing pending;
     private final NodeMetrics metrics;
     /** The last index in this node's log at startup. */
     private long startupLastIndex = Long.MAX_VALUE;
     /** Whether all entries that were in the log at startup are applied. */
     private boolean hasReplayedLog;
 
-    private final TickScheduler tickScheduler;
+    private final ReplicatedTimeTickScheduler tickScheduler;
     private final StateMachineRebuilder rebuilder;
     private final EntryApplier entries;
-    private final UndeliveredElementRestorer elementRestorer;
+    private final UndeliveredPopRestorer elementRestorer;
     private final OutOfMemoryWriteGuard heap;
     /** Whether the applied position has changed in the current batch. */
     private boolean positionChanged;
@@ -124,18 +124,18 @@ public final class StateMachineRunner implements ReplicatedMachine {
      */
     public record Dependencies(
             Replicator replicator,
-            DigestChannel digestChannel,
+            StateDigestChannel digestChannel,
             @Nullable HeapMonitor heap,
             NodeMetrics metrics,
             SlowLog slowLog,
-            PublishedUserTable users,
+            AuthenticationUserTable users,
             Authenticator authenticator,
             PubSubService pubSub,
             Function<Command, @Nullable CommandSpec> nodeCommands) {}
 
     /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
     public StateMachineRunner(
-            Environment env,
+            NodeEnvironment env,
             Options options,
             ReplicatedState state,
             SnapshotStore files,
@@ -153,17 +153,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.authenticator = shared.authenticator();
         this.pubSub = shared.pubSub();
         this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator);
-        this.tickScheduler = new TickScheduler(
+        this.tickScheduler = new ReplicatedTimeTickScheduler(
                 env, thread, inbox::post, state, replicator, options.forward(), clients::openInternal);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         this.deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients::openForwarding);
-        this.elementRestorer = new UndeliveredElementRestorer(thread, clients::openForwarding);
+        this.elementRestorer = new UndeliveredPopRestorer(thread, clients::openForwarding);
 
-        this.pending = new PendingConnections(inbox::post, thread);
+        this.pending = new ConnectionsAwaitingProcessing(inbox::post, thread);
         CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.slowLog(), state, env);
         BlockedClients waiting = new BlockedClients(
                 state, replicator, inbox::post, env, thread, tickScheduler, this::failBlocked, this::released);
-        this.dispatcher = new RequestDispatcher(
+        this.dispatcher = new ReplicationRequestDispatcher(
                 pending,
                 waiting,
                 metrics,
@@ -188,7 +188,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         WriteResponder writes = new WriteResponder(
                 commands, replyScheduler, reads, dispatcher, waiting, times, elementRestorer, deliveryAcks);
         BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting, subscriptions);
-        StateListener listener = new StateChangeHandler();
+        ReplicatedStateListener listener = new StateChangeHandler();
         this.rebuilder = new StateMachineRebuilder(thread, inbox::post, state, executor, replicator, listener);
         this.entries = new EntryApplier(
                 state,
@@ -201,7 +201,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 rebuilder,
                 metrics,
                 listener);
-        DigestChannel digestChannel = shared.digestChannel();
+        StateDigestChannel digestChannel = shared.digestChannel();
         this.divergenceDetector = new DivergenceDetector(
                 digestChannel, thread, inbox::post, state, env::wallNanos, rebuilder::onDivergence);
         // An engine that neither redirects nor forwards writes proposes them on every node.
@@ -209,11 +209,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 shared.heap(), state, () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));
     }
 
-    private void failBlocked(QueuedOperation write, String error) {
+    private void failBlocked(QueuedClientCommand write, String error) {
         dispatcher.fail(write, error);
     }
 
-    private void released(QueuedOperation write) {
+    private void released(QueuedClientCommand write) {
         dispatcher.onBlockedWriteReleased(
                 write, !write.forward); // A forwarded write is returned when its link to the leader closes.
     }
@@ -277,7 +277,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         entries.stuckCommandDetector().check(now);
     }
 
-    /** Returns the time that a command would get if this node wrote it to the log now; see {@link TickScheduler#now}. */
+    /** Returns the time that a command would get if this node wrote it to the log now; see {@link ReplicatedTimeTickScheduler#now}. */
     public long now() {
         return tickScheduler.now();
     }
@@ -326,20 +326,20 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * @param replies the queue of the operations' connection
      * @param operations the operations, in the order of their connection
      */
-    public void dispatch(ReplyQueue replies, List<QueuedOperation> operations) {
+    public void dispatch(ReplyQueue replies, List<QueuedClientCommand> operations) {
         inbox.post(() -> dispatcher.dispatch(replies, operations));
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public void returnRequests(List<? extends ClientRequest> operations) {
-        inbox.post(() -> dispatcher.requeue((List<QueuedOperation>) operations));
+        inbox.post(() -> dispatcher.requeue((List<QueuedClientCommand>) operations));
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public void resolveFromLog(List<? extends ClientRequest> operations, long term) {
-        inbox.post(() -> dispatcher.resolveFromLog((List<QueuedOperation>) operations, term));
+        inbox.post(() -> dispatcher.resolveFromLog((List<QueuedClientCommand>) operations, term));
     }
 
     @Override
@@ -352,7 +352,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void relayReply(ClientRequest operation, long index, byte[] reply) {
-        inbox.post(() -> replyScheduler.onLeaderReply((QueuedOperation) operation, index, reply));
+        inbox.post(() -> replyScheduler.onLeaderReply((QueuedClientCommand) operation, index, reply));
     }
 
     public Consistency defaultConsistency() {
@@ -380,7 +380,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void fail(List<? extends ClientRequest> operations, String error) {
-        inbox.post(() -> operations.forEach(operation -> dispatcher.reject((QueuedOperation) operation, error)));
+        inbox.post(() -> operations.forEach(operation -> dispatcher.reject((QueuedClientCommand) operation, error)));
     }
 
     @Override
@@ -433,7 +433,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     /** Cancels a blocked command whose client has disconnected. Thread-safe. */
     public void cancel(CommandPosition waiting) {
-        Command cancel = InternalCommands.cancel(waiting);
+        Command cancel = InternalLogCommands.cancel(waiting);
         write(cancel).thenAccept(result -> {
             if (result.isError()) {
                 inbox.post(() -> tickScheduler.propose(cancel));
@@ -531,7 +531,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.post(() -> rebuilder.onLocalDivergence(index, base, again));
     }
 
-    private final class StateChangeHandler implements StateListener {
+    private final class StateChangeHandler implements ReplicatedStateListener {
         @Override
         public void changed() {
             positionChanged = true;

@@ -6,16 +6,16 @@ import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
-import dev.huck.raft.core.server.blocking.UndeliveredElementRestorer;
+import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.BlockedCommand;
-import dev.huck.raft.core.server.machine.CommandContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +27,20 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     private final CommittedCommandRunner commands;
     private final ReplyScheduler replyScheduler;
     private final ReadExecutor reads;
-    private final RequestDispatcher dispatcher;
+    private final ReplicationRequestDispatcher dispatcher;
     private final BlockedClients blockedClients;
     private final CommandLatencyRecorder times;
-    private final UndeliveredElementRestorer elementRestorer;
+    private final UndeliveredPopRestorer elementRestorer;
     private final DeliveryAckSender deliveryAcks;
 
     WriteResponder(
             CommittedCommandRunner commands,
             ReplyScheduler replyScheduler,
             ReadExecutor reads,
-            RequestDispatcher dispatcher,
+            ReplicationRequestDispatcher dispatcher,
             BlockedClients blockedClients,
             CommandLatencyRecorder times,
-            UndeliveredElementRestorer elementRestorer,
+            UndeliveredPopRestorer elementRestorer,
             DeliveryAckSender deliveryAcks) {
         this.elementRestorer = elementRestorer;
         this.deliveryAcks = deliveryAcks;
@@ -60,7 +60,8 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * @param context the context, positioned at the write
      * @return false if the operation has already failed or been answered; the write was then not run
      */
-    boolean answer(QueuedOperation write, EntryCommandReader call, CommandContext context) throws StateMachineFault {
+    boolean answer(QueuedClientCommand write, EntryCommandReader call, AppliedWriteContext context)
+            throws StateMachineFault {
         if (write.state == OperationState.GONE) {
             return false;
         }
@@ -89,7 +90,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     }
 
     /** Runs a committed command for which no client on this node awaits a reply. */
-    void run(EntryCommandReader call, CommandContext context) throws StateMachineFault {
+    void run(EntryCommandReader call, AppliedWriteContext context) throws StateMachineFault {
         boolean ended = commands.run(call, context, null, commands.discardingGuard(), null);
         deliveryAcks.ran(call.origin(), ended, context);
         if (blockedClients.orphans().remove(call.origin())) {
@@ -97,7 +98,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         }
     }
 
-    private void onOrphanRan(CommandPosition id, boolean ended, CommandContext context) {
+    private void onOrphanRan(CommandPosition id, boolean ended, AppliedWriteContext context) {
         if (ended) {
             elementRestorer.add(context);
         } else {
@@ -105,7 +106,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         }
     }
 
-    private void completeWrite(QueuedOperation write, CommandContext context, boolean atHead) {
+    private void completeWrite(QueuedClientCommand write, AppliedWriteContext context, boolean atHead) {
         ReplyQueue replies = write.replies;
         boolean isDelivered = replies.guard().wasDelivered();
         replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
@@ -124,8 +125,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     }
 
     @Override
-    public boolean retry(BlockedCommand command, CommandContext context, boolean mayBlock) throws StateMachineFault {
-        QueuedOperation write = blockedClients.get(command.id());
+    public boolean retry(BlockedCommand command, AppliedWriteContext context, boolean mayBlock)
+            throws StateMachineFault {
+        QueuedClientCommand write = blockedClients.get(command.id());
         if (write != null && write.isAbandonedByClient()) {
             replyScheduler.failForDepartedClient(write);
             write = null;
@@ -157,10 +159,10 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * Runs the reads that precede a write on its connection, just before the write is applied, and writes all replies
      * that are due.
      */
-    private void answerEarlierOperations(QueuedOperation write) {
+    private void answerEarlierOperations(QueuedClientCommand write) {
         ReplyQueue replies = write.replies;
-        QueuedOperation next;
-        for (QueuedOperation each = replies.queue.head(); each != null && each != write; each = next) {
+        QueuedClientCommand next;
+        for (QueuedClientCommand each = replies.queue.head(); each != null && each != write; each = next) {
             next = each.next;
             boolean atHead = replies.queue.head() == each;
             boolean isOpen = each.kind == OperationType.READ
@@ -183,8 +185,10 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * Whether only the leader can still answer a forwarded read. That is the case if another forwarded command lies
      * between the read and the write, and this node has not seen that command at its position in the log.
      */
-    private static boolean needsLeaderReply(QueuedOperation read, QueuedOperation write) {
-        for (QueuedOperation later = read.next; read.forward && later != null && later != write; later = later.next) {
+    private static boolean needsLeaderReply(QueuedClientCommand read, QueuedClientCommand write) {
+        for (QueuedClientCommand later = read.next;
+                read.forward && later != null && later != write;
+                later = later.next) {
             if (later.forward && (later.kind == OperationType.WRITE || later.isDecided())) {
                 return true;
             }
@@ -198,7 +202,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      *
      * @return the sink; null if the client has disconnected
      */
-    private static @Nullable ReplySink sinkFor(QueuedOperation operation, boolean atHead) {
+    private static @Nullable ReplySink sinkFor(QueuedClientCommand operation, boolean atHead) {
         ReplySink sink = operation.replies.sink();
         if (sink == null || atHead) {
             return sink;

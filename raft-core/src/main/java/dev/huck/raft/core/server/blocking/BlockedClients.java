@@ -3,14 +3,14 @@ package dev.huck.raft.core.server.blocking;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.CommandOrigin;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.BlockedCommand;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
-import dev.huck.raft.core.server.machine.TickScheduler;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,17 +62,17 @@ public final class BlockedClients {
     private final ReplicatedState state;
     private final Replicator replicator;
     private final Consumer<Runnable> inbox;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final EventThread timers;
-    private final TickScheduler tickScheduler;
-    private final BiConsumer<QueuedOperation, String> fail;
-    private final Consumer<QueuedOperation> released;
-    private final Map<CommandPosition, QueuedOperation> local = new HashMap<>();
-    private final Map<CommandPosition, QueuedOperation> atLeader = new HashMap<>();
+    private final ReplicatedTimeTickScheduler tickScheduler;
+    private final BiConsumer<QueuedClientCommand, String> fail;
+    private final Consumer<QueuedClientCommand> released;
+    private final Map<CommandPosition, QueuedClientCommand> local = new HashMap<>();
+    private final Map<CommandPosition, QueuedClientCommand> atLeader = new HashMap<>();
     /** The blocked commands without a client that a sweep has found and is cancelling. */
     private final Set<CommandPosition> cancelling = new HashSet<>();
 
-    private final OrphanedCommands orphans = new OrphanedCommands();
+    private final OrphanedBlockingCommands orphans = new OrphanedBlockingCommands();
 
     private boolean isCheckScheduled;
     private boolean isSweeping;
@@ -94,11 +94,11 @@ public final class BlockedClients {
             ReplicatedState state,
             Replicator replicator,
             Consumer<Runnable> inbox,
-            Environment environment,
+            NodeEnvironment environment,
             EventThread timers,
-            TickScheduler tickScheduler,
-            BiConsumer<QueuedOperation, String> fail,
-            Consumer<QueuedOperation> released) {
+            ReplicatedTimeTickScheduler tickScheduler,
+            BiConsumer<QueuedClientCommand, String> fail,
+            Consumer<QueuedClientCommand> released) {
         this.state = state;
         this.replicator = replicator;
         this.inbox = inbox;
@@ -110,7 +110,7 @@ public final class BlockedClients {
     }
 
     /** Records that a write has run and blocked. */
-    public void onBlocked(QueuedOperation write, CommandPosition id) {
+    public void onBlocked(QueuedClientCommand write, CommandPosition id) {
         if (write.forward) {
             onBlockedAtLeader(write, id);
             return;
@@ -127,13 +127,13 @@ public final class BlockedClients {
     }
 
     /** Returns the operation of a blocked command; null if the command's client is not connected to this node. */
-    public @Nullable QueuedOperation get(CommandPosition id) {
-        QueuedOperation write = local.get(id);
+    public @Nullable QueuedClientCommand get(CommandPosition id) {
+        QueuedClientCommand write = local.get(id);
         return write == null ? atLeader.get(id) : write;
     }
 
     /** Records that a blocked write was retried and has completed. */
-    public void onCompleted(CommandPosition id, QueuedOperation write) {
+    public void onCompleted(CommandPosition id, QueuedClientCommand write) {
         local.remove(id);
         write.replies.blockedCommand = null;
         onCompletedAtLeader(write);
@@ -143,7 +143,7 @@ public final class BlockedClients {
      * Records that a forwarded write has blocked, according to the log or the leader. The id is null if the leader did
      * not send it.
      */
-    public void onBlockedAtLeader(QueuedOperation write, @Nullable CommandPosition id) {
+    public void onBlockedAtLeader(QueuedClientCommand write, @Nullable CommandPosition id) {
         write.hasBlocked = true;
         write.isBlockedAtLeader = true;
         write.replies.blockedAtLeader = write;
@@ -154,7 +154,7 @@ public final class BlockedClients {
     }
 
     /** Stops tracking an answered operation if it was blocked at the leader. */
-    public void onCompletedAtLeader(QueuedOperation operation) {
+    public void onCompletedAtLeader(QueuedClientCommand operation) {
         if (operation.isBlockedAtLeader) {
             operation.replies.blockedAtLeader = null;
             atLeader.remove(operation.blockedAs);
@@ -162,7 +162,7 @@ public final class BlockedClients {
     }
 
     /** Stops tracking an operation that has failed, although its command may stay blocked in the replicated state. */
-    public void onFailed(QueuedOperation operation) {
+    public void onFailed(QueuedClientCommand operation) {
         onCompletedAtLeader(operation);
         if (operation.blockedAs != null && local.remove(operation.blockedAs, operation)) {
             operation.replies.blockedCommand = null;
@@ -174,7 +174,7 @@ public final class BlockedClients {
      * Records that the reply of a blocking command will not reach its client. This node may still have to apply the
      * command.
      */
-    public void markOrphaned(QueuedOperation operation) {
+    public void markOrphaned(QueuedClientCommand operation) {
         if (!operation.holdsBackLater || operation.isOrphan) {
             return;
         }
@@ -187,7 +187,7 @@ public final class BlockedClients {
         }
     }
 
-    public OrphanedCommands orphans() {
+    public OrphanedBlockingCommands orphans() {
         return orphans;
     }
 
@@ -198,12 +198,12 @@ public final class BlockedClients {
     public void onOrphanBlocked(CommandPosition id) {
         orphans.add(id);
         if (!replicator.forwards()) {
-            tickScheduler.propose(InternalCommands.cancel(id));
+            tickScheduler.propose(InternalLogCommands.cancel(id));
         }
     }
 
     /** Resets a write that a leader change has cancelled, before the write is dispatched again. */
-    public void resetForResubmission(QueuedOperation write) {
+    public void resetForResubmission(QueuedClientCommand write) {
         onCompletedAtLeader(write);
         write.rank = write.blockedAs == null ? write.rank : rank(write.blockedAs);
         write.isReleased = false;
@@ -215,7 +215,7 @@ public final class BlockedClients {
      * Handles the disconnect of an operation's client. Returns whether the operation was a locally proposed blocked
      * command, which is then cancelled on all nodes.
      */
-    public boolean onClientLeft(QueuedOperation operation) {
+    public boolean onClientLeft(QueuedClientCommand operation) {
         CommandPosition id = operation.blockedAs;
         if (id == null || local.remove(id) == null) {
             return false;
@@ -225,7 +225,7 @@ public final class BlockedClients {
                 .replies
                 .blockedWhenClientLeft)) { // The command blocked only after its client had left, so the connection's
             // thread has not cancelled it.
-            tickScheduler.propose(InternalCommands.cancel(id));
+            tickScheduler.propose(InternalLogCommands.cancel(id));
         }
         // If the command was already cancelled, equal table sizes may have hidden another blocked command without a
         // client.
@@ -259,7 +259,7 @@ public final class BlockedClients {
             cancelling.removeIf(id -> !state.blockedCommands().contains(id));
             for (BlockedCommand command : state.blockedCommands().capture()) {
                 if (!local.containsKey(command.id()) && cancelling.add(command.id())) {
-                    tickScheduler.propose(InternalCommands.cancel(command.id()));
+                    tickScheduler.propose(InternalLogCommands.cancel(command.id()));
                 }
             }
         }
@@ -304,8 +304,8 @@ public final class BlockedClients {
      * Clears the table of blocked commands. A command forwarded to a possibly lost leader has had no effect either, if
      * it is still blocked at this log index.
      */
-    private void release(long index, Consumer<QueuedOperation> action) {
-        List<QueuedOperation> elsewhere = atLeader.entrySet().stream()
+    private void release(long index, Consumer<QueuedClientCommand> action) {
+        List<QueuedClientCommand> elsewhere = atLeader.entrySet().stream()
                 .filter(each -> state.blockedCommands().contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
@@ -319,7 +319,7 @@ public final class BlockedClients {
         end(waits::equals, failing(UNBLOCKED));
     }
 
-    private Consumer<QueuedOperation> failing(String error) {
+    private Consumer<QueuedClientCommand> failing(String error) {
         return write -> fail.accept(write, error);
     }
 
@@ -327,9 +327,9 @@ public final class BlockedClients {
      * Ends the selected commands in the order in which they blocked, so that they keep this order if they are sent
      * again.
      */
-    private void end(Predicate<CommandPosition> which, Consumer<QueuedOperation> action) {
+    private void end(Predicate<CommandPosition> which, Consumer<QueuedClientCommand> action) {
         for (CommandPosition id : local.keySet().stream().filter(which).sorted().toList()) {
-            QueuedOperation write = local.remove(id);
+            QueuedClientCommand write = local.remove(id);
             if (write != null) {
                 write.replies.blockedCommand = null;
                 action.accept(write);

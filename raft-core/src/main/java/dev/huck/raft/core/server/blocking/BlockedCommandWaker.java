@@ -1,9 +1,9 @@
 package dev.huck.raft.core.server.blocking;
 
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.WakeSignal;
 import dev.huck.raft.core.server.machine.BlockedCommand;
-import dev.huck.raft.core.server.machine.CommandContext;
-import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
-import dev.huck.raft.core.server.machine.CommandContext.WakeSignal;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -30,7 +30,7 @@ public final class BlockedCommandWaker {
          * @param mayBlock false if the blocked command has timed out
          * @return false if the command stays blocked
          */
-        boolean retry(BlockedCommand command, CommandContext context, boolean mayBlock) throws StateMachineFault;
+        boolean retry(BlockedCommand command, AppliedWriteContext context, boolean mayBlock) throws StateMachineFault;
     }
 
     public BlockedCommandWaker(
@@ -45,7 +45,7 @@ public final class BlockedCommandWaker {
     }
 
     /** Processes the pending signals and messages of the last command, and those of the commands that it wakes. */
-    public void processEffects(CommandContext context) throws StateMachineFault {
+    public void processEffects(AppliedWriteContext context) throws StateMachineFault {
         while (context.hasPendingEffects()) {
             for (PublishedMessage message = context.nextMessage(); message != null; message = context.nextMessage()) {
                 subscriptions.publish(context.index(), message);
@@ -57,7 +57,7 @@ public final class BlockedCommandWaker {
         }
     }
 
-    private void wake(ByteBuffer topic, boolean all, CommandContext context) throws StateMachineFault {
+    private void wake(ByteBuffer topic, boolean all, AppliedWriteContext context) throws StateMachineFault {
         BlockedCommand next = state.blockedCommands().next(topic, null);
         while (next != null) {
             boolean answered = retrier.retry(next, context, true);
@@ -73,7 +73,7 @@ public final class BlockedCommandWaker {
      *
      * @param withError true to answer with an error; false to answer as if the command had timed out
      */
-    public void unblock(CommandPosition id, boolean withError, CommandContext context) throws StateMachineFault {
+    public void unblock(CommandPosition id, boolean withError, AppliedWriteContext context) throws StateMachineFault {
         BlockedCommand command = state.blockedCommands().get(id);
         if (command != null && withError) {
             state.blockedCommands().remove(id);
@@ -90,7 +90,7 @@ public final class BlockedCommandWaker {
     }
 
     /** Answers the blocked commands that have timed out, after replicated time has advanced. */
-    public void expire(CommandContext context) throws StateMachineFault {
+    public void expire(AppliedWriteContext context) throws StateMachineFault {
         @Nullable BlockedCommand next = state.blockedCommands().firstToExpire();
         while (next != null && next.deadline() <= context.nanos()) {
             retrier.retry(next, context, false);

@@ -6,9 +6,9 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.queue.DeliveryListener;
+import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class DeliveryAckSender {
     private volatile long expectedUntil;
 
     /** The state of one command's delivery acknowledgement. */
-    private final class DeliveryAck implements DeliveryListener {
+    private final class DeliveryAck implements ReplyDeliveryListener {
         private @Nullable Command write;
         private boolean isDelivered;
         private int failures;
@@ -94,7 +94,7 @@ public final class DeliveryAckSender {
     /**
      * Returns the listener for the delivery of the last command's reply; null if the command needs no acknowledgement.
      */
-    public @Nullable DeliveryListener forLastCommand(CommandContext context) {
+    public @Nullable ReplyDeliveryListener forLastCommand(AppliedWriteContext context) {
         if (context.deliveryAck() == null) {
             return null;
         }
@@ -106,7 +106,7 @@ public final class DeliveryAckSender {
     /**
      * Returns the listener for the delivery of a reply that came from the leader before this node applied the command.
      */
-    public @Nullable DeliveryListener relayed(@Nullable CommandPosition blocked, @Nullable CommandOrigin origin) {
+    public @Nullable ReplyDeliveryListener relayed(@Nullable CommandPosition blocked, @Nullable CommandOrigin origin) {
         Object command = blocked == null ? origin : blocked;
         if (command == null) {
             return null;
@@ -120,7 +120,7 @@ public final class DeliveryAckSender {
     }
 
     /** Records the first run of a command whose reply this node does not take from that run. */
-    public void ran(@Nullable CommandOrigin origin, boolean ended, CommandContext context) {
+    public void ran(@Nullable CommandOrigin origin, boolean ended, AppliedWriteContext context) {
         DeliveryAck ack = origin == null ? null : relayed.remove(origin);
         if (ack != null && ended) {
             ended(ack, context);
@@ -130,14 +130,14 @@ public final class DeliveryAckSender {
     }
 
     /** Records the completion of a blocked command whose reply this node does not take from that run. */
-    public void ended(CommandPosition blocked, CommandContext context) {
+    public void ended(CommandPosition blocked, AppliedWriteContext context) {
         DeliveryAck ack = relayed.remove(blocked);
         if (ack != null) {
             ended(ack, context);
         }
     }
 
-    private void ended(DeliveryAck ack, CommandContext context) {
+    private void ended(DeliveryAck ack, AppliedWriteContext context) {
         ack.write = context.deliveryAck();
         sendIfComplete(ack);
     }

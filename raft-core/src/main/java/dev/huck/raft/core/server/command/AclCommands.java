@@ -16,7 +16,7 @@ import dev.huck.raft.core.server.acl.KnownCommandNames;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -171,7 +171,7 @@ final class AclCommands {
         List<String> rules = words(command, 2);
         check(client.context().authenticator().user(name), rules, knownCommandNames(client));
         List<String> base = client.context().authenticator().initialRules(name);
-        client.write(InternalCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules)));
+        client.write(InternalLogCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules)));
     }
 
     /**
@@ -198,7 +198,7 @@ final class AclCommands {
         if (names.contains(AclUser.DEFAULT)) {
             throw new CommandException("ERR The 'default' user cannot be removed");
         }
-        client.write(InternalCommands.deleteUsers(names));
+        client.write(InternalLogCommands.deleteUsers(names));
     }
 
     // ---- subcommands that this node answers locally

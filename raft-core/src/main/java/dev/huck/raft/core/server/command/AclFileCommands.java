@@ -5,8 +5,8 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.server.acl.AclFileFormat;
 import dev.huck.raft.core.server.acl.AclRuleException;
@@ -14,7 +14,7 @@ import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.KnownCommandNames;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,11 +31,11 @@ final class AclFileCommands {
     private static final String TEMP_FILE_NAME = "users.acl.new";
     private static final int MAX_FILE_BYTES = 64 << 20;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     /** The thread for file access, created by the first command that needs it. */
     private @Nullable EventThread fileThread;
 
-    AclFileCommands(Environment environment) {
+    AclFileCommands(NodeEnvironment environment) {
         this.environment = environment;
     }
 
@@ -93,7 +93,7 @@ final class AclFileCommands {
         AclCommands.requireAllMembersSupportAcl(client);
         client.answerLater(
                 () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))
-                        .thenCompose(table -> client.runner().write(InternalCommands.loadUsers(table)))
+                        .thenCompose(table -> client.runner().write(InternalLogCommands.loadUsers(table)))
                         .thenApply(result -> reply -> {
                             if (result instanceof Result.Error error) {
                                 reply.error(error.message());

@@ -14,16 +14,16 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
-import dev.huck.raft.core.engine.reply.ResultCollector;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.engine.reply.ReplyResultCollector;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
+import dev.huck.raft.core.server.connection.BuiltInCommandTable;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.CommandLookup;
-import dev.huck.raft.core.server.connection.NodeCommandTable;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * The commands that every node answers itself, whichever state machine it runs. They are looked up before the state
  * machine's commands; names are case-insensitive.
  */
-public final class BuiltInCommands implements NodeCommandTable {
+public final class BuiltInCommands implements BuiltInCommandTable {
     private static final Logger LOG = LoggerFactory.getLogger(BuiltInCommands.class);
     private static final String NO_SUCH_COMMAND = "no-such-command";
     private static final Set<String> ACCEPTED_ROUTES = Set.of("WRITE", "READ", "REPLY");
@@ -93,7 +93,7 @@ public final class BuiltInCommands implements NodeCommandTable {
             Runnable shutdown,
             Collection<CommandSpec> transportCommands,
             Collection<LiveSetting> transportSettings) {
-        Environment env = host.environment();
+        NodeEnvironment env = host.environment();
         Options options = host.options();
         this.transportCommands = List.copyOf(transportCommands);
         this.refusesHidden = options.refusesHiddenCommands();
@@ -330,8 +330,8 @@ public final class BuiltInCommands implements NodeCommandTable {
 
     /** Classifies a probe's reply, as a state machine may also reject unknown commands with an error reply. */
     private static String probeReply(Consumer<Reply> respond, Command command) {
-        ResultCollector reply = new ResultCollector();
-        new ReplyGuard(() -> {}).run(reply, respond, command);
+        ReplyResultCollector reply = new ReplyResultCollector();
+        new ExactlyOneReplyGuard(() -> {}).run(reply, respond, command);
         return reply.take().get(0).result() instanceof Result.Error error
                 ? withoutName(command.name(), error.message())
                 : RecordingApplier.ApplierMethod.REPLY.name();
@@ -373,7 +373,7 @@ public final class BuiltInCommands implements NodeCommandTable {
                 command);
     }
 
-    private static void time(Environment env, Reply reply) {
+    private static void time(NodeEnvironment env, Reply reply) {
         long micros = Math.floorDiv(env.wallNanos(), 1_000L);
         reply.array(2);
         reply.text(Long.toString(Math.floorDiv(micros, 1_000_000L)));

@@ -18,7 +18,7 @@ import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.SlowLog;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -165,7 +165,7 @@ final class ConfigCommands {
     /** Changes the state machine's settings through the log, and then this node's local settings. */
     private CompletionStage<Consumer<Reply>> setReplicated(List<Object> shared, List<Runnable> changes) {
         Client client = clients.get();
-        return client.send(InternalCommands.CONFIG_SET, shared.toArray()).thenApply(result -> {
+        return client.send(InternalLogCommands.CONFIG_SET, shared.toArray()).thenApply(result -> {
             client.close();
             if (result instanceof Result.Error error) {
                 return reply -> reply.error(error.message());

@@ -8,7 +8,7 @@ import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
@@ -37,7 +37,7 @@ final class InfoCommand {
     /** This section is long, so it is shown only on request, as in Redis. */
     private static final String COMMANDS = "Commandstats";
 
-    private final Environment env;
+    private final NodeEnvironment env;
     private final Options options;
     private final ClusterAdmin cluster;
     private final RedisTopology topology;
@@ -48,7 +48,7 @@ final class InfoCommand {
     private final long started;
 
     InfoCommand(
-            Environment env,
+            NodeEnvironment env,
             Options options,
             ClusterAdmin cluster,
             RedisTopology topology,

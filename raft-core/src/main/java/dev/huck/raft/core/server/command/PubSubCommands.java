@@ -9,7 +9,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry.SubscriptionType;
 import java.nio.ByteBuffer;
@@ -111,7 +111,7 @@ final class PubSubCommands {
             throw new CommandException(
                     "ERR messages need all members to run a newer version of Huck: update them first");
         }
-        client.write(InternalCommands.publish(command.bytes(0), command.bytes(1), sharded));
+        client.write(InternalLogCommands.publish(command.bytes(0), command.bytes(1), sharded));
     }
 
     private static SubscriptionRegistry subscriptions(ClientHandler client) {

@@ -42,7 +42,7 @@ final class RaftSubcommands {
                                 "[member]"),
                 this::transfer);
         ReadConsistencyCommands.declare(table);
-        SessionCommands.declare(table);
+        ClientSessionCommands.declare(table);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {

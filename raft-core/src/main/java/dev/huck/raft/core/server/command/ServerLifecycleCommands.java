@@ -7,7 +7,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,13 +22,13 @@ import java.util.function.Supplier;
  * first release.
  */
 final class ServerLifecycleCommands {
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final String version;
     private final Supplier<Client> clients;
     private final Runnable shutdown;
     private final long started;
 
-    ServerLifecycleCommands(Environment environment, String version, Supplier<Client> clients, Runnable shutdown) {
+    ServerLifecycleCommands(NodeEnvironment environment, String version, Supplier<Client> clients, Runnable shutdown) {
         this.environment = environment;
         this.version = version;
         this.clients = clients;

@@ -8,8 +8,8 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotCommands {
     private final ClusterAdmin cluster;
     private final SnapshotStore files;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final Path directory;
     private final long maxReadBytes;
     /** The thread that reads snapshot files, created by the first command that needs it. */
     private @Nullable EventThread readerThread;
 
     SnapshotCommands(
-            ClusterAdmin cluster, SnapshotStore files, Environment environment, Path directory, long maxReadBytes) {
+            ClusterAdmin cluster, SnapshotStore files, NodeEnvironment environment, Path directory, long maxReadBytes) {
         this.cluster = cluster;
         this.files = files;
         this.environment = environment;

@@ -7,7 +7,7 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -23,9 +23,9 @@ final class WaitCommand {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final RedisTopology topology;
-    private final Environment environment;
+    private final NodeEnvironment environment;
 
-    WaitCommand(RedisTopology topology, Environment environment) {
+    WaitCommand(RedisTopology topology, NodeEnvironment environment) {
         this.topology = topology;
         this.environment = environment;
     }

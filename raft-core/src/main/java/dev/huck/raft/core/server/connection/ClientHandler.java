@@ -20,9 +20,9 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClientHandler
         implements Session, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
     private final ClientConnection connection;
-    private final ClientContext context;
+    private final SharedConnectionContext context;
     private final Replicator replicator;
     private final StateMachineRunner runner;
     private final ConnectionBackpressure backpressure;
     private final ReplyQueue replies;
-    private final ConnectionCaller caller;
+    private final ConnectionCallerIdentity caller;
     private final boolean isCounted;
     private final CommandPipeline pipeline;
     private final CommandRouter router;
@@ -58,7 +58,7 @@ public final class ClientHandler
     /** The number of subscription commands that are queued but have not run yet. Thread-safe. */
     private final AtomicInteger pendingSubscriptionChanges = new AtomicInteger();
 
-    public ClientHandler(ClientConnection connection, ClientContext context, StateMachineRunner runner) {
+    public ClientHandler(ClientConnection connection, SharedConnectionContext context, StateMachineRunner runner) {
         this(
                 connection,
                 context,
@@ -75,7 +75,7 @@ public final class ClientHandler
      * @param term the only term in which the client's commands may be executed on this node
      */
     static ClientHandler ofRemote(
-            ClientConnection connection, ClientContext context, StateMachineRunner runner, long term) {
+            ClientConnection connection, SharedConnectionContext context, StateMachineRunner runner, long term) {
         return new ClientHandler(connection, context, runner, term, false, null);
     }
 
@@ -86,7 +86,7 @@ public final class ClientHandler
      */
     ClientHandler(
             ClientConnection connection,
-            ClientContext context,
+            SharedConnectionContext context,
             StateMachineRunner runner,
             long term,
             boolean isCounted,
@@ -100,7 +100,7 @@ public final class ClientHandler
                 connection, backpressure, context.counters().numbers.incrementAndGet(), term);
         this.pipeline = new CommandPipeline(
                 connection, replicator, runner, backpressure, replies, context.metrics(), context.clock());
-        this.caller = new ConnectionCaller(connection, replies, runner, context, principal);
+        this.caller = new ConnectionCallerIdentity(connection, replies, runner, context, principal);
         this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
         this.isCounted = isCounted;
         if (isCounted) {
@@ -323,7 +323,7 @@ public final class ClientHandler
         if (listens) {
             listens = false;
             pipeline.enqueueMandatory(
-                    QueuedOperation.local(replies, sink -> subscriptions().unsubscribeAll()));
+                    QueuedClientCommand.local(replies, sink -> subscriptions().unsubscribeAll()));
         }
     }
 
@@ -378,7 +378,8 @@ public final class ClientHandler
 
     /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */
     public void answerOnMachineThread(Consumer<? super Reply> respond, Command command) {
-        pipeline.enqueue(QueuedOperation.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
+        pipeline.enqueue(
+                QueuedClientCommand.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
     }
 
     /**
@@ -393,7 +394,7 @@ public final class ClientHandler
         listens = true;
         pendingSubscriptionChanges.incrementAndGet();
         boolean taken = pipeline.enqueue(
-                QueuedOperation.local(replies, sink -> {
+                QueuedClientCommand.local(replies, sink -> {
                     task.accept(subscriptions(), sink);
                     pendingSubscriptionChanges.decrementAndGet();
                 }),
@@ -424,7 +425,7 @@ public final class ClientHandler
 
     /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
     public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
-        pipeline.enqueue(QueuedOperation.deferred(replies, starter), command);
+        pipeline.enqueue(QueuedClientCommand.deferred(replies, starter), command);
     }
 
     /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
@@ -496,7 +497,7 @@ public final class ClientHandler
             replies.blockedWhenClientLeft = waiting;
             runner.cancel(waiting);
         }
-        QueuedOperation forwarded = replies.blockedAtLeader;
+        QueuedClientCommand forwarded = replies.blockedAtLeader;
         if (forwarded != null) {
             replicator.onClientLeft(forwarded);
         }
@@ -518,7 +519,7 @@ public final class ClientHandler
         if (waiting == null) {
             reply(sink -> sink.integer(0));
         } else {
-            write(InternalCommands.unblock(waiting, withError));
+            write(InternalLogCommands.unblock(waiting, withError));
         }
     }
 
@@ -565,7 +566,7 @@ public final class ClientHandler
     }
 
     /** Returns the objects that all connections of the node share. */
-    public ClientContext context() {
+    public SharedConnectionContext context() {
         return context;
     }
 

@@ -8,7 +8,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +41,9 @@ final class CommandPipeline {
     private final StateMachineRunner runner;
     private final ConnectionBackpressure backpressure;
     private final ReplyQueue replies;
-    private final OperationBatch batch;
+    private final ClientCommandBatch batch;
     /** The operations of the current batch that need the log or the leader. */
-    private List<QueuedOperation> forReplicator = new ArrayList<>();
+    private List<QueuedClientCommand> forReplicator = new ArrayList<>();
 
     private boolean hasUnflushedReplies;
     /** Whether the current batch has a command that holds back later commands. */
@@ -65,7 +65,7 @@ final class CommandPipeline {
         this.runner = runner;
         this.backpressure = backpressure;
         this.replies = replies;
-        this.batch = new OperationBatch(backpressure, clock);
+        this.batch = new ClientCommandBatch(backpressure, clock);
     }
 
     /** Whether the connection accepts no more commands. */
@@ -74,7 +74,7 @@ final class CommandPipeline {
     }
 
     /** Adds a command that has to be prepared first. Later commands wait until it is answered. */
-    void enqueuePrepared(QueuedOperation operation, Command command) {
+    void enqueuePrepared(QueuedClientCommand operation, Command command) {
         holdBack(operation, true);
         if (enqueue(operation, command) && operation.holdsBackLater) {
             forReplicator.add(operation);
@@ -90,7 +90,7 @@ final class CommandPipeline {
      * Makes later commands of the connection wait until this operation is answered. The leader does not do so for
      * forwarded commands, because the follower already does.
      */
-    void holdBack(QueuedOperation operation, boolean isNeeded) {
+    void holdBack(QueuedClientCommand operation, boolean isNeeded) {
         operation.holdsBackLater = isNeeded && replies.term == 0;
         batchHoldsBack |= operation.holdsBackLater;
     }
@@ -99,7 +99,7 @@ final class CommandPipeline {
      * Adds an operation that needs the replicator. An operation that would fail anyway is rejected early, before it
      * takes memory.
      */
-    void enqueueForReplicator(QueuedOperation operation, Command command) {
+    void enqueueForReplicator(QueuedClientCommand operation, Command command) {
         String refusal = runner.outOfServiceError();
         if (refusal == null && operation.isWrite()) {
             refusal = runner.rejectionFor(command);
@@ -112,7 +112,7 @@ final class CommandPipeline {
     }
 
     /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
-    boolean enqueue(QueuedOperation operation, Command command) {
+    boolean enqueue(QueuedClientCommand operation, Command command) {
         if (batch.add(operation, command)) {
             return true;
         }
@@ -125,7 +125,7 @@ final class CommandPipeline {
      * Adds a small operation that must not be rejected. If even that little memory is unavailable, the connection is
      * closed, and the client gets only the earlier replies.
      */
-    void enqueueMandatory(QueuedOperation operation) {
+    void enqueueMandatory(QueuedClientCommand operation) {
         if (!batch.addMandatory(operation)) {
             LOG.warn("closing {}: the pending commands of this node's clients use too much memory", replies);
             dropped = true;
@@ -141,7 +141,7 @@ final class CommandPipeline {
         if (isIdle()) {
             answerNow(respond);
         } else {
-            enqueueMandatory(QueuedOperation.local(replies, respond));
+            enqueueMandatory(QueuedClientCommand.local(replies, respond));
         }
     }
 
@@ -149,7 +149,7 @@ final class CommandPipeline {
     void pause(long nanos) {
         backpressure.suspendReading();
         enqueueMandatory(
-                QueuedOperation.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
+                QueuedClientCommand.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
                     backpressure.resumeReading();
                     return reply -> {};
                 })));
@@ -176,7 +176,7 @@ final class CommandPipeline {
         if (isIdle()) {
             answerNow(write);
         } else {
-            enqueue(QueuedOperation.local(replies, write), command);
+            enqueue(QueuedClientCommand.local(replies, write), command);
         }
     }
 
@@ -191,17 +191,17 @@ final class CommandPipeline {
         // A long error message may quote anything that the client has sent, so it counts against the budget.
         long length = message.length() <= MAX_UNCHARGED_ERROR_LENGTH ? 0 : 2L * message.length();
         boolean kept = backpressure.hasMemoryFor(length);
-        QueuedOperation error = QueuedOperation.local(replies, kept ? write : sink -> sink.error(BUSY));
+        QueuedClientCommand error = QueuedClientCommand.local(replies, kept ? write : sink -> sink.error(BUSY));
         error.cost += kept ? length : 0;
         enqueueMandatory(error);
     }
 
     private void publish() {
-        QueuedOperation from = batch.moveTo(replies.queue);
+        QueuedClientCommand from = batch.moveTo(replies.queue);
         if (from == null) {
             return;
         }
-        List<QueuedOperation> toReplicator = forReplicator;
+        List<QueuedClientCommand> toReplicator = forReplicator;
         if (!from.isForReplicator()) {
             // All earlier operations may be answered already, and then no other event would trigger this operation.
             runner.wake(replies);

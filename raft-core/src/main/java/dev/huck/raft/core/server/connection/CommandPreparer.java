@@ -8,8 +8,8 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
@@ -34,10 +34,10 @@ public final class CommandPreparer {
     /** A prepared command may need preparation again, up to this depth. */
     private static final int MAX_DEPTH = 16;
 
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final @Nullable EventThread[] workers = new EventThread[THREADS];
 
-    CommandPreparer(Environment environment) {
+    CommandPreparer(NodeEnvironment environment) {
         this.environment = environment;
     }
 
@@ -52,10 +52,10 @@ public final class CommandPreparer {
      * @return the preparation, not started yet
      */
     PreparedExecution newExecution(
-            ClientContext context,
+            SharedConnectionContext context,
             StateMachineRunner runner,
             ReplyQueue replies,
-            ConnectionCaller caller,
+            ConnectionCallerIdentity caller,
             Callable<Command> work,
             ReadOptions wanted) {
         return new PreparedExecution(context, runner, replies, caller, work, wanted);
@@ -81,7 +81,7 @@ public final class CommandPreparer {
 
     /** One preparation. It acts as a connection for the single prepared command, and buffers that command's reply. */
     final class PreparedExecution implements ClientConnection, SingleReplyConnection {
-        private final ClientContext context;
+        private final SharedConnectionContext context;
         private final StateMachineRunner runner;
         private final ReplyQueue outer;
         private final String name;
@@ -98,10 +98,10 @@ public final class CommandPreparer {
         private boolean hasClientLeft;
 
         PreparedExecution(
-                ClientContext context,
+                SharedConnectionContext context,
                 StateMachineRunner runner,
                 ReplyQueue outer,
-                ConnectionCaller caller,
+                ConnectionCallerIdentity caller,
                 Callable<Command> work,
                 ReadOptions wanted) {
             this.context = context;

@@ -16,7 +16,7 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.WriteExecutor;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,22 +37,22 @@ final class CommandRouter {
     private static final Duration MAX_STALENESS = Duration.ofDays(3650);
 
     private final ClientConnection connection;
-    private final ClientContext context;
+    private final SharedConnectionContext context;
     private final StateMachineRunner runner;
     private final ReplyQueue replies;
     private final CommandPipeline pipeline;
-    private final ConnectionCaller caller;
+    private final ConnectionCallerIdentity caller;
     private final RecordingApplier routing;
     /** The connection's default read options, which any thread may set. */
     private volatile ReadOptions defaultReadOptions = ReadOptions.DEFAULT;
 
     CommandRouter(
             ClientConnection connection,
-            ClientContext context,
+            SharedConnectionContext context,
             StateMachineRunner runner,
             ReplyQueue replies,
             CommandPipeline pipeline,
-            ConnectionCaller caller) {
+            ConnectionCallerIdentity caller) {
         this.connection = connection;
         this.context = context;
         this.runner = runner;
@@ -80,13 +80,13 @@ final class CommandRouter {
     /** Queues an internal command as a write, without asking the state machine. */
     void write(Command command) {
         routing.reset();
-        pipeline.enqueueForReplicator(QueuedOperation.write(replies, command, routing), command);
+        pipeline.enqueueForReplicator(QueuedClientCommand.write(replies, command, routing), command);
     }
 
     /** Queues a command that a follower has already routed as a write. */
     void writeRouted(Command command, @Nullable CommandOrigin origin, long rank) {
         routing.reset();
-        QueuedOperation write = QueuedOperation.write(replies, command, routing);
+        QueuedClientCommand write = QueuedClientCommand.write(replies, command, routing);
         write.responder = WriteExecutor.APPLY_TIME_RESPONDER;
         write.origin = origin;
         write.rank = rank;
@@ -124,8 +124,8 @@ final class CommandRouter {
         }
         switch (routing.call()) {
             case WRITE -> {
-                QueuedOperation write = QueuedOperation.write(replies, whole, routing);
-                write.rank = routing.mayBlock() ? QueuedOperation.LAST_RANK : QueuedOperation.NO_RANK;
+                QueuedClientCommand write = QueuedClientCommand.write(replies, whole, routing);
+                write.rank = routing.mayBlock() ? QueuedClientCommand.LAST_RANK : QueuedClientCommand.NO_RANK;
                 pipeline.holdBack(write, routing.mayBlock());
                 pipeline.enqueueForReplicator(write, whole);
             }
@@ -155,7 +155,7 @@ final class CommandRouter {
         } else if (preparation != null) {
             CommandPreparer.PreparedExecution execution = context.preparer()
                     .newExecution(context, runner, replies, caller, preparation, withDefaults(requested));
-            QueuedOperation prepared = QueuedOperation.deferred(replies, execution::begin);
+            QueuedClientCommand prepared = QueuedClientCommand.deferred(replies, execution::begin);
             prepared.onClientLeft = execution::onClientLeft;
             pipeline.enqueuePrepared(prepared, command);
         }
@@ -168,7 +168,7 @@ final class CommandRouter {
         String remote = connection.remote();
         Supplier<Client> client = () -> new LocalClient(context, runner, remote, true, principal);
         replies.backpressure.suspendReading();
-        QueuedOperation handOver = QueuedOperation.deferred(replies, () -> {
+        QueuedClientCommand handOver = QueuedClientCommand.deferred(replies, () -> {
             replies.flushReplies();
             if (connection.takeOver(opener, client)) {
                 return new CompletableFuture<>();
@@ -198,7 +198,7 @@ final class CommandRouter {
         ReadOptions options = withDefaults(requested);
         Consistency level = routing.isLocalRead() ? Consistency.HIGH : options.consistency();
         Duration maxStale = options.maxStale();
-        QueuedOperation read = QueuedOperation.read(
+        QueuedClientCommand read = QueuedClientCommand.read(
                 replies,
                 command,
                 level != null ? level : runner.defaultConsistency(),

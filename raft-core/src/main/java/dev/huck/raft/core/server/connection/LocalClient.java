@@ -8,7 +8,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.engine.reply.ResultCollector;
+import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
@@ -51,7 +51,7 @@ public final class LocalClient implements InternalClient {
     private volatile boolean reading = true;
     private volatile boolean closed;
 
-    public LocalClient(ClientContext context, StateMachineRunner runner) {
+    public LocalClient(SharedConnectionContext context, StateMachineRunner runner) {
         this(context, runner, "in-process", true, null);
     }
 
@@ -60,7 +60,7 @@ public final class LocalClient implements InternalClient {
      *
      * @param remote the remote client's address
      */
-    public LocalClient(ClientContext context, StateMachineRunner runner, String remote) {
+    public LocalClient(SharedConnectionContext context, StateMachineRunner runner, String remote) {
         this(
                 context,
                 runner,
@@ -70,7 +70,7 @@ public final class LocalClient implements InternalClient {
     }
 
     LocalClient(
-            ClientContext context,
+            SharedConnectionContext context,
             StateMachineRunner runner,
             String remote,
             boolean isCounted,
@@ -85,7 +85,7 @@ public final class LocalClient implements InternalClient {
     }
 
     /** Creates a client for the node's internal commands, which is not counted in the client statistics. */
-    static LocalClient internal(ClientContext context, StateMachineRunner runner) {
+    static LocalClient internal(SharedConnectionContext context, StateMachineRunner runner) {
         return new LocalClient(context, runner, "engine", false, null);
     }
 
@@ -93,7 +93,7 @@ public final class LocalClient implements InternalClient {
      * Creates an internal client for writes that only this node can issue. Its writes are forwarded to the leader even
      * if ordinary clients are redirected.
      */
-    static LocalClient forwarding(ClientContext context, StateMachineRunner runner) {
+    static LocalClient forwarding(SharedConnectionContext context, StateMachineRunner runner) {
         LocalClient client = internal(context, runner);
         client.commands.replies().alwaysForward();
         return client;
@@ -225,7 +225,7 @@ public final class LocalClient implements InternalClient {
     }
 
     private final class InProcessConnection implements ClientConnection, SingleReplyConnection {
-        private final ResultCollector replies = new ResultCollector();
+        private final ReplyResultCollector replies = new ReplyResultCollector();
 
         @Override
         public String remote() {

@@ -3,16 +3,16 @@ package dev.huck.raft.core.server.connection;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.DigestChannel;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.Replicator;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
-import dev.huck.raft.core.server.acl.PublishedUserTable;
 import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 public final class ServerWiring implements ConnectedClients {
     private final ReplicatedState state;
-    private final ClientContext context;
+    private final SharedConnectionContext context;
     private final StateMachineRunner runner;
 
     /**
@@ -43,16 +43,16 @@ public final class ServerWiring implements ConnectedClients {
             Supplier<? extends Machine> machines,
             SnapshotStore snapshots,
             Replicator replicator,
-            DigestChannel digestChannel,
-            NodeCommandTable commands,
+            StateDigestChannel digestChannel,
+            BuiltInCommandTable commands,
             ClientCounters counters) {
-        Environment env = host.environment();
+        NodeEnvironment env = host.environment();
         Options options = host.options();
         this.state = new ReplicatedState(machines, snapshots, this::now, env::wallNanos);
-        PublishedUserTable users = new PublishedUserTable();
+        AuthenticationUserTable users = new AuthenticationUserTable();
         Authenticator authenticator = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos);
         PubSubService pubSub = new PubSubService(this::execute);
-        this.context = new ClientContext(
+        this.context = new SharedConnectionContext(
                 replicator,
                 commands,
                 state,
@@ -87,7 +87,7 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     /** Returns the objects that all connections share. */
-    public ClientContext context() {
+    public SharedConnectionContext context() {
         return context;
     }
 

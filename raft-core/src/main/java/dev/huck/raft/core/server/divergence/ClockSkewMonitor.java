@@ -1,6 +1,6 @@
 package dev.huck.raft.core.server.divergence;
 
-import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -20,11 +20,11 @@ final class ClockSkewMonitor {
      */
     private static final int REPORTS_BEFORE_WARNING = 2;
 
-    private final DigestChannel channel;
+    private final StateDigestChannel channel;
     /** For each member, the number of consecutive reports with a skewed clock, capped at {@link #REPORTS_BEFORE_WARNING}. */
     private final Map<Long, Integer> skewedReports = new HashMap<>();
 
-    ClockSkewMonitor(DigestChannel channel) {
+    ClockSkewMonitor(StateDigestChannel channel) {
         this.channel = channel;
     }
 

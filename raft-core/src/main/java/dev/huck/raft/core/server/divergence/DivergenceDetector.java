@@ -1,6 +1,6 @@
 package dev.huck.raft.core.server.divergence;
 
-import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
@@ -30,7 +30,7 @@ public final class DivergenceDetector {
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long self;
-    private final DigestChannel channel;
+    private final StateDigestChannel channel;
     private final EventThread thread;
     private final Consumer<Runnable> inbox;
     private final ReplicatedState state;
@@ -113,7 +113,7 @@ public final class DivergenceDetector {
      * @param listener is notified once of each divergence
      */
     public DivergenceDetector(
-            DigestChannel channel,
+            StateDigestChannel channel,
             EventThread thread,
             Consumer<Runnable> inbox,
             ReplicatedState state,

@@ -5,7 +5,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.server.machine.ReplicatedState;
-import dev.huck.raft.core.server.machine.StateListener;
+import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public final class StateMachineRebuilder {
     private final ReplicatedState state;
     private final WriteExecutor executor;
     private final Replicator replicator;
-    private final StateListener listener;
+    private final ReplicatedStateListener listener;
 
     private long backOff = MIN_BACK_OFF_NANOS;
     private boolean rebuildScheduled;
@@ -56,7 +56,7 @@ public final class StateMachineRebuilder {
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
-            StateListener listener) {
+            ReplicatedStateListener listener) {
         this.thread = thread;
         this.inbox = inbox;
         this.state = state;

@@ -2,11 +2,11 @@ package dev.huck.raft.core.server.forwarding;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.entry.CommandOrigin;
-import dev.huck.raft.core.platform.env.Environment;
-import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,12 +31,12 @@ public final class ForwardedWriteTracker {
     private static final String NOT_EXECUTED = "CLUSTERDOWN leadership has just changed; nothing was done, try again";
 
     private final ReplicatedState state;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final long store;
     private final long timeoutNanos;
 
     private long number;
-    private final Map<Long, QueuedOperation> sent = new HashMap<>();
+    private final Map<Long, QueuedClientCommand> sent = new HashMap<>();
     private final List<UnansweredBatch> unanswered = new ArrayList<>();
     /**
      * The number of times that this node may have missed an entry or the origins in an entry. The log can't reveal the
@@ -45,13 +45,14 @@ public final class ForwardedWriteTracker {
     private long gaps;
 
     /** The unanswered commands of one connection, in order, that were forwarded to the leader of one term. */
-    private record UnansweredBatch(ReplyQueue replies, List<QueuedOperation> operations, long term, long deadline) {}
+    private record UnansweredBatch(
+            ReplyQueue replies, List<QueuedClientCommand> operations, long term, long deadline) {}
 
     /** Receives the forwarded commands whose outcome is decided, to fail or requeue them. */
     public interface OutcomeHandler {
-        void fail(QueuedOperation operation, String error);
+        void fail(QueuedClientCommand operation, String error);
 
-        void requeue(List<QueuedOperation> operations);
+        void requeue(List<QueuedClientCommand> operations);
     }
 
     /**
@@ -60,7 +61,7 @@ public final class ForwardedWriteTracker {
      * @param store this node's store id
      * @param timeoutNanos how long a client waits for the outcome of its command, in nanoseconds
      */
-    public ForwardedWriteTracker(ReplicatedState state, Environment environment, long store, long timeoutNanos) {
+    public ForwardedWriteTracker(ReplicatedState state, NodeEnvironment environment, long store, long timeoutNanos) {
         this.state = state;
         this.environment = environment;
         this.store = store;
@@ -71,7 +72,7 @@ public final class ForwardedWriteTracker {
     }
 
     /** Starts tracking a command that is about to be forwarded. */
-    public void track(QueuedOperation operation) {
+    public void track(QueuedClientCommand operation) {
         if (assignOrigin(operation)) {
             operation.gapsWhenSent = gaps;
             sent.put(number, operation);
@@ -79,7 +80,7 @@ public final class ForwardedWriteTracker {
     }
 
     /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */
-    public boolean assignOrigin(QueuedOperation operation) {
+    public boolean assignOrigin(QueuedClientCommand operation) {
         // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
         // of a blocking command's reply. If a member turns out to be older, that counts as a gap.
         boolean isNeeded =
@@ -96,17 +97,17 @@ public final class ForwardedWriteTracker {
      * earlier. This makes {@code PUBLISH} count this node's subscribers, and makes a change of a user or setting
      * visible on the client's own node before the reply.
      */
-    public static boolean isAnsweredLocally(QueuedOperation write) {
+    public static boolean isAnsweredLocally(QueuedClientCommand write) {
         Command command = write.command;
         return write.origin != null
                 && command != null
-                && (InternalCommands.isPublish(command)
-                        || InternalCommands.isUserChange(command)
-                        || command.name().equals(InternalCommands.CONFIG_SET));
+                && (InternalLogCommands.isPublish(command)
+                        || InternalLogCommands.isUserChange(command)
+                        || command.name().equals(InternalLogCommands.CONFIG_SET));
     }
 
     /** Stops tracking a command that was answered or returned. */
-    public void untrack(QueuedOperation operation) {
+    public void untrack(QueuedClientCommand operation) {
         CommandOrigin origin = operation.origin;
         if (origin != null && origin.store() == store) {
             sent.remove(origin.number());
@@ -117,7 +118,7 @@ public final class ForwardedWriteTracker {
      * Returns the tracked write with the given origin; null if the origin belongs to another node or the write is
      * already answered.
      */
-    public @Nullable QueuedOperation find(@Nullable CommandOrigin origin) {
+    public @Nullable QueuedClientCommand find(@Nullable CommandOrigin origin) {
         return origin == null || origin.store() != store ? null : sent.get(origin.number());
     }
 
@@ -127,16 +128,16 @@ public final class ForwardedWriteTracker {
     }
 
     /** Records that the leader of the given term has not answered these operations and never will. */
-    public void addUnanswered(List<QueuedOperation> operations, long term) {
-        Map<ReplyQueue, List<QueuedOperation>> connections = new LinkedHashMap<>();
-        for (QueuedOperation operation : operations) {
+    public void addUnanswered(List<QueuedClientCommand> operations, long term) {
+        Map<ReplyQueue, List<QueuedClientCommand>> connections = new LinkedHashMap<>();
+        for (QueuedClientCommand operation : operations) {
             connections
                     .computeIfAbsent(operation.replies, none -> new ArrayList<>())
                     .add(operation);
         }
         connections.forEach((replies, group) -> {
             replies.unresolvedGroups++;
-            QueuedOperation first = group.stream()
+            QueuedClientCommand first = group.stream()
                     .filter(each -> each.kind == OperationType.WRITE)
                     .findFirst()
                     .orElseThrow();
@@ -156,7 +157,7 @@ public final class ForwardedWriteTracker {
         unanswered.removeIf(each -> {
             boolean ends = isTermComplete(each.term)
                     || now - each.deadline >= 0
-                    || each.operations.stream().allMatch(QueuedOperation::isDecided);
+                    || each.operations.stream().allMatch(QueuedClientCommand::isDecided);
             if (ends) {
                 settled.add(each);
             }
@@ -164,7 +165,7 @@ public final class ForwardedWriteTracker {
         });
         for (UnansweredBatch each : settled) {
             boolean isTermComplete = isTermComplete(each.term);
-            for (QueuedOperation operation : each.operations) {
+            for (QueuedClientCommand operation : each.operations) {
                 String error = operation.isDecided() ? null : error(operation, isTermComplete);
                 if (error != null) {
                     outcome.fail(operation, error);
@@ -181,7 +182,7 @@ public final class ForwardedWriteTracker {
     }
 
     /** Returns the error for a command that can't be sent again; null if it is safe to send the command again. */
-    private @Nullable String error(QueuedOperation operation, boolean isTermComplete) {
+    private @Nullable String error(QueuedClientCommand operation, boolean isTermComplete) {
         if (operation.isReleased) {
             return null;
         }
@@ -197,8 +198,8 @@ public final class ForwardedWriteTracker {
      * Whether a later command of the same connection has completed. In that case the leader had rejected this command,
      * and the rejection was lost.
      */
-    private static boolean isOvertaken(QueuedOperation operation) {
-        for (QueuedOperation later = operation.next; later != null; later = later.next) {
+    private static boolean isOvertaken(QueuedClientCommand operation) {
+        for (QueuedClientCommand later = operation.next; later != null; later = later.next) {
             if (later.forward && later.isDecided()) {
                 return true;
             }
@@ -209,7 +210,7 @@ public final class ForwardedWriteTracker {
     /** Fails all unanswered operations, because the node is stopping. */
     public void stop(OutcomeHandler outcome) {
         for (UnansweredBatch each : unanswered) {
-            for (QueuedOperation operation : each.operations) {
+            for (QueuedClientCommand operation : each.operations) {
                 if (!operation.isDecided()) {
                     outcome.fail(operation, operation.kind == OperationType.WRITE ? UNKNOWN : NOT_EXECUTED);
                 }

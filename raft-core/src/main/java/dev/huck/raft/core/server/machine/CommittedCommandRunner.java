@@ -3,9 +3,9 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
-import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class CommittedCommandRunner {
     private final ReplicatedState state;
     private final WriteExecutor executor;
-    private final InternalCommands engineCommands;
+    private final InternalLogCommands engineCommands;
     private final ToIntFunction<PublishedMessage> subscribers;
     private final ApplyTimeAclChecker permissions;
-    private final ReplyGuard discardingGuard = new ReplyGuard(() -> {});
+    private final ExactlyOneReplyGuard discardingGuard = new ExactlyOneReplyGuard(() -> {});
 
     public CommittedCommandRunner(
             ReplicatedState state,
@@ -29,17 +29,17 @@ public final class CommittedCommandRunner {
         this.permissions = permissions;
         this.state = state;
         this.executor = executor;
-        this.engineCommands = new InternalCommands(executor, subscribers);
+        this.engineCommands = new InternalLogCommands(executor, subscribers);
         this.subscribers = subscribers;
     }
 
     /** Creates the context for the commands that this runner executes. */
-    public CommandContext newContext() {
-        return new CommandContext(subscribers, permissions);
+    public AppliedWriteContext newContext() {
+        return new AppliedWriteContext(subscribers, permissions);
     }
 
     /** Returns the reply writer for commands whose client is not connected to this node. */
-    public ReplyGuard discardingGuard() {
+    public ExactlyOneReplyGuard discardingGuard() {
         return discardingGuard;
     }
 
@@ -56,9 +56,9 @@ public final class CommittedCommandRunner {
      */
     public boolean run(
             EntryCommandReader call,
-            CommandContext context,
+            AppliedWriteContext context,
             @Nullable Responder<Object> routed,
-            ReplyGuard guard,
+            ExactlyOneReplyGuard guard,
             @Nullable ReplySink sink)
             throws StateMachineFault {
         guard.begin(sink);
@@ -95,9 +95,9 @@ public final class CommittedCommandRunner {
      */
     public boolean retryBlocked(
             BlockedCommand blocked,
-            CommandContext context,
+            AppliedWriteContext context,
             boolean mayBlock,
-            ReplyGuard guard,
+            ExactlyOneReplyGuard guard,
             @Nullable ReplySink sink)
             throws StateMachineFault {
         guard.begin(sink);
@@ -116,7 +116,7 @@ public final class CommittedCommandRunner {
         return end(blocked.command(), context, guard);
     }
 
-    private boolean end(Command command, CommandContext context, ReplyGuard guard) {
+    private boolean end(Command command, AppliedWriteContext context, ExactlyOneReplyGuard guard) {
         if (context.isBlocked()) {
             guard.discard();
             guard.abandon();

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.core.server.acl.AclUserTable;
-import dev.huck.raft.core.server.acl.AppliedUserTable;
+import dev.huck.raft.core.server.acl.AppliedAclUserTable;
 import dev.huck.raft.core.server.session.SessionTable;
 import dev.huck.raft.core.server.session.SessionTableSnapshot;
 import java.io.DataInput;
@@ -18,7 +18,7 @@ import java.util.List;
  * @param users the ACL users
  */
 public record ReplicatedClientState(
-        SessionTable sessions, BlockedCommandTable blockedCommands, AppliedUserTable users) {
+        SessionTable sessions, BlockedCommandTable blockedCommands, AppliedAclUserTable users) {
 
     /** Creates an empty state. */
     public ReplicatedClientState() {
@@ -27,7 +27,7 @@ public record ReplicatedClientState(
 
     /** Creates a state without ACL users. */
     public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
-        this(sessions, blockedCommands, new AppliedUserTable(AclUserTable.EMPTY));
+        this(sessions, blockedCommands, new AppliedAclUserTable(AclUserTable.EMPTY));
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -63,6 +63,7 @@ public record ReplicatedClientState(
             blockedCommands = BlockedCommandTable.read(in);
             format = in.readByte();
         }
-        return new ReplicatedClientState(SessionTable.read(format, in), blockedCommands, new AppliedUserTable(users));
+        return new ReplicatedClientState(
+                SessionTable.read(format, in), blockedCommands, new AppliedAclUserTable(users));
     }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Holds the current state machine instance, the replicated client state, the applied log position, and whether the
  * state can be trusted. State machine thread only, unless stated otherwise.
  */
-public final class ReplicatedState implements CurrentMachine {
+public final class ReplicatedState implements CurrentStateMachineHolder {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
     private final Supplier<? extends Machine> machines;

@@ -2,7 +2,7 @@ package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.reply.DeterministicHash;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import java.util.zip.CRC32C;
 
 /**
@@ -37,7 +37,7 @@ public final class StateDigest {
     private long results;
     /**
      * The hash that the results would have if the state machine were written in the other style, with or without a
-     * command table (see {@link ReplyGuard#alternateHash}).
+     * command table (see {@link ExactlyOneReplyGuard#alternateHash}).
      */
     private long otherResults;
 

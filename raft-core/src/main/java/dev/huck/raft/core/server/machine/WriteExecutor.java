@@ -8,7 +8,7 @@ import dev.huck.raft.api.Mutation;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +54,9 @@ public final class WriteExecutor {
     public void run(
             Machine machine,
             Command command,
-            CommandContext context,
+            AppliedWriteContext context,
             @Nullable Responder<Object> routed,
-            ReplyGuard reply)
+            ExactlyOneReplyGuard reply)
             throws StateMachineFault {
         applier.reset();
         Object result;
@@ -112,7 +112,8 @@ public final class WriteExecutor {
         }
     }
 
-    private static void runBlocking(WriteHandler writer, Command argument, CommandContext context, ReplyGuard reply)
+    private static void runBlocking(
+            WriteHandler writer, Command argument, AppliedWriteContext context, ExactlyOneReplyGuard reply)
             throws IOException {
         int signals = context.signals();
         int messages = context.messages();
@@ -130,7 +131,7 @@ public final class WriteExecutor {
      * @return false if the tick threw a deterministic exception; the state is then still the same on every node
      * @throws StateMachineFault if the state machine has failed and its state can't be trusted
      */
-    boolean tick(Machine machine, CommandContext context) throws StateMachineFault {
+    boolean tick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         try {
             if (machine.nextTick() <= context.nanos()) {
                 machine.tick(context);

@@ -3,7 +3,7 @@ package dev.huck.raft.core.server.pubsub;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
-import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry.SubscriptionType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.huck.raft.core.server.pubsub;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

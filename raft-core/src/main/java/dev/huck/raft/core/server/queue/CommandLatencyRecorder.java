@@ -2,7 +2,7 @@ package dev.huck.raft.core.server.queue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.LatencyHistogram;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
@@ -24,7 +24,7 @@ public final class CommandLatencyRecorder {
 
     private final Map<String, LatencyHistogram> byName;
     private final ReplicatedState state;
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private final LatencyHistogram[] answered = new LatencyHistogram[MAX_BUFFERED];
     private final long[] arrivalTimes = new long[MAX_BUFFERED];
     private int count;
@@ -41,7 +41,7 @@ public final class CommandLatencyRecorder {
     private long busySince;
 
     public CommandLatencyRecorder(
-            NodeMetrics metrics, SlowLog slowLog, ReplicatedState state, Environment environment) {
+            NodeMetrics metrics, SlowLog slowLog, ReplicatedState state, NodeEnvironment environment) {
         this.slowLog = slowLog;
         this.byName = metrics.commands();
         this.state = state;
@@ -62,7 +62,7 @@ public final class CommandLatencyRecorder {
     }
 
     /** Records that a command has run, and adds it to the slow log if it was slow. */
-    public void ran(QueuedOperation operation) {
+    public void ran(QueuedClientCommand operation) {
         long now = environment.nanoTime();
         long nanos = now - busySince;
         busySince = now;
@@ -77,7 +77,7 @@ public final class CommandLatencyRecorder {
     }
 
     /** Records that an operation was answered. Built-in commands and commands forwarded by a follower are ignored. */
-    public void answered(@Nullable QueuedOperation operation) {
+    public void answered(@Nullable QueuedClientCommand operation) {
         Command command = operation == null ? null : operation.command;
         if (operation == null || command == null || operation.replies.term != 0) {
             return; // A forwarded command is counted by the follower that received it.

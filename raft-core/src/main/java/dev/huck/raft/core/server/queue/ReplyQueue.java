@@ -5,8 +5,8 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ public final class ReplyQueue {
     public final long term;
 
     /** Used by whichever thread currently may write replies. */
-    private final ReplyGuard guard;
+    private final ExactlyOneReplyGuard guard;
     /** Whether the client has disconnected. Thread-safe; set by the connection's thread. */
     private volatile boolean closed;
     /**
@@ -64,11 +64,11 @@ public final class ReplyQueue {
     /**
      * The connection's forwarded command that is blocked at the leader. Thread-safe; set by the state machine thread.
      */
-    public volatile @Nullable QueuedOperation blockedAtLeader;
+    public volatile @Nullable QueuedClientCommand blockedAtLeader;
     /** The command that was blocked when the client left. Thread-safe; set by the connection's thread. */
     public volatile @Nullable CommandPosition blockedWhenClientLeft;
 
-    public final OperationQueue queue = new OperationQueue();
+    public final ClientCommandQueue queue = new ClientCommandQueue();
     /** The number of {@link #returned} operations that the state machine thread has requeued. */
     public int requeuedCount;
     /** The number of writes in the queue that have failed with {@code UNKNOWN}. */
@@ -78,14 +78,14 @@ public final class ReplyQueue {
     /** The bytes of unflushed replies, as last counted by the reply scheduler. */
     public long unflushed;
     /** The operations that need the replicator but wait behind earlier operations. */
-    public final ArrayDeque<QueuedOperation> undispatched = new ArrayDeque<>();
+    public final ArrayDeque<QueuedClientCommand> undispatched = new ArrayDeque<>();
     /**
      * The number of groups of forwarded commands whose outcome is open after a leader change. No command is dispatched
      * until this number is 0.
      */
     public int unresolvedGroups;
     /** The dispatched command that holds back all later commands; null if no command does. */
-    private @Nullable QueuedOperation holder;
+    private @Nullable QueuedClientCommand holder;
     /** The number of reads that can't see later commands, because they are answered or forwarded. */
     public long isolatedReads;
     /** The number of nested preparations that led to this connection's command. Set before the command is submitted. */
@@ -120,7 +120,7 @@ public final class ReplyQueue {
         this.backpressure = backpressure;
         this.number = number;
         this.term = term;
-        this.guard = ReplyGuard.ofConnection(this::abort);
+        this.guard = ExactlyOneReplyGuard.ofConnection(this::abort);
     }
 
     // ---- thread-safe methods
@@ -152,7 +152,7 @@ public final class ReplyQueue {
      * blocked or the leader has not sent the command's id.
      */
     public @Nullable CommandPosition blockedCommandAnywhere() {
-        QueuedOperation atLeader = blockedAtLeader;
+        QueuedClientCommand atLeader = blockedAtLeader;
         return atLeader == null ? blockedCommand : atLeader.blockedAs;
     }
 
@@ -206,7 +206,7 @@ public final class ReplyQueue {
 
     // ---- methods for the thread that currently may write replies
 
-    public ReplyGuard guard() {
+    public ExactlyOneReplyGuard guard() {
         return guard;
     }
 
@@ -268,8 +268,8 @@ public final class ReplyQueue {
      * Records a dispatched operation. If the operation holds back later operations, they go through the state machine
      * thread until it is answered.
      */
-    public void holdBack(QueuedOperation sent) {
-        if (sent.holdsBackLater && sent.state != QueuedOperation.OperationState.GONE) {
+    public void holdBack(QueuedClientCommand sent) {
+        if (sent.holdsBackLater && sent.state != QueuedClientCommand.OperationState.GONE) {
             if (holder == null) {
                 undispatchedCount.incrementAndGet();
             }
@@ -280,14 +280,14 @@ public final class ReplyQueue {
     /**
      * Removes and returns the operation that holds back later operations. That operation still counts as undispatched.
      */
-    public @Nullable QueuedOperation takeHolder() {
-        QueuedOperation taken = holder;
+    public @Nullable QueuedClientCommand takeHolder() {
+        QueuedClientCommand taken = holder;
         holder = null;
         return taken;
     }
 
     /** Stops an operation from holding back later operations, because it was answered or returned. */
-    public void release(QueuedOperation sent) {
+    public void release(QueuedClientCommand sent) {
         if (sent == holder) {
             holder = null;
             undispatchedCount.decrementAndGet();
@@ -335,7 +335,7 @@ public final class ReplyQueue {
 
     /** Removes the answered operation at the head of the queue. */
     public void pop() {
-        QueuedOperation head = queue.head();
+        QueuedClientCommand head = queue.head();
         if (head != null) {
             answered++;
             unsent = true;
@@ -344,7 +344,7 @@ public final class ReplyQueue {
                 answeredBytes += head.recorded.cost();
                 recordedBytes -= head.recorded.cost();
             }
-            if (head.kind == QueuedOperation.OperationType.READ && !head.isIsolated) {
+            if (head.kind == QueuedClientCommand.OperationType.READ && !head.isIsolated) {
                 isolatedReads++;
             }
             if (head.outcomeUnknown) {
@@ -402,7 +402,7 @@ public final class ReplyQueue {
      * lost.
      */
     public void onHeadBlocked() {
-        QueuedOperation head = queue.head();
+        QueuedClientCommand head = queue.head();
         if (connection instanceof ForwardedConnection remote && head != null && head.blockedAs != null) {
             remote.notifyBlocked(head.blockedAs.packed());
         } else if (inputEnded) {
@@ -434,11 +434,11 @@ public final class ReplyQueue {
         return answeredBytes + bytesFrom(queue.head());
     }
 
-    public static long bytesFrom(@Nullable QueuedOperation oldest) {
+    public static long bytesFrom(@Nullable QueuedClientCommand oldest) {
         long bytes = 0;
-        for (QueuedOperation each = oldest; each != null; each = each.next) {
+        for (QueuedClientCommand each = oldest; each != null; each = each.next) {
             RecordedReply recorded = each.recorded;
-            bytes += Math.max(QueuedOperation.OVERHEAD, each.cost) + (recorded == null ? 0 : recorded.cost());
+            bytes += Math.max(QueuedClientCommand.OVERHEAD, each.cost) + (recorded == null ? 0 : recorded.cost());
         }
         return bytes;
     }

@@ -46,19 +46,19 @@ final class ReplyCodecTest {
     }
 
     private static List<Result> results(byte[] encoded) {
-        ResultCollector results = new ResultCollector();
+        ReplyResultCollector results = new ReplyResultCollector();
         ReplyCodec.replay(encoded, results);
         return results(results);
     }
 
-    private static List<Result> results(ResultCollector replies) {
+    private static List<Result> results(ReplyResultCollector replies) {
         return replies.take().stream().map(Answer::result).toList();
     }
 
     @Test
     void everyKindOfReplySurvivesEncodingAndDecoding() {
         everything(bytes);
-        ResultCollector direct = new ResultCollector();
+        ReplyResultCollector direct = new ReplyResultCollector();
         everything(direct);
         List<byte[]> taken = bytes.take();
         assertEquals(1, taken.size());

@@ -55,18 +55,18 @@ class HeapMonitorTest {
     }
 
     private final FakeHeap heap = new FakeHeap();
-    private final ManualEventThread stage = new ManualEventThread();
-    private final HeapMonitor watch = new HeapMonitor(heap, stage, this::now);
+    private final ManualEventThread thread = new ManualEventThread();
+    private final HeapMonitor watch = new HeapMonitor(heap, thread, this::now);
     private long applied;
     private long paused;
 
     private long now() {
-        return stage.now() + paused;
+        return thread.now() + paused;
     }
 
     private boolean isFull() {
         watch.isFull(applied);
-        stage.run();
+        thread.run();
         return watch.isFull(applied);
     }
 
@@ -106,7 +106,7 @@ class HeapMonitorTest {
         assertTrue(isFull());
         heap.alive = 60;
         applied++;
-        stage.advanceTime(SECOND + 1);
+        thread.advanceTime(SECOND + 1);
         assertFalse(isFull());
     }
 
@@ -115,7 +115,7 @@ class HeapMonitorTest {
         heap.alive = 76;
         for (int i = 0; i < 600; i++) {
             assertTrue(isFull());
-            stage.advanceTime(SECOND / 10);
+            thread.advanceTime(SECOND / 10);
         }
         assertTrue(heap.collections <= 3, () -> heap.collections + " in a minute");
     }

@@ -26,12 +26,12 @@ class JvmEventThreadTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private final LinkedBlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
-    private final JvmEventThread stage = new JvmEventThread("a-thread", failures::add);
+    private final JvmEventThread eventThread = new JvmEventThread("a-thread", failures::add);
 
     @AfterEach
     void end() throws InterruptedException {
-        stage.close();
-        assertTrue(stage.awaitEnd(LONG));
+        eventThread.close();
+        assertTrue(eventThread.awaitEnd(LONG));
     }
 
     @Test
@@ -53,7 +53,8 @@ class JvmEventThreadTest {
         for (int sender = 0; sender < senders; sender++) {
             List<Integer> mine = new ArrayList<>();
             seen.add(mine);
-            threads.add(new Thread(() -> IntStream.range(0, each).forEach(i -> stage.execute(() -> mine.add(i)))));
+            threads.add(
+                    new Thread(() -> IntStream.range(0, each).forEach(i -> eventThread.execute(() -> mine.add(i)))));
         }
         threads.forEach(Thread::start);
         for (Thread thread : threads) {
@@ -68,7 +69,7 @@ class JvmEventThreadTest {
     void sleepingThreadIsWokenByEveryTask() throws InterruptedException {
         JvmEventThread other = new JvmEventThread("another-thread", failures::add);
         CountDownLatch done = new CountDownLatch(20_000);
-        bounce(stage, other, done);
+        bounce(eventThread, other, done);
         assertTrue(done.await(60, TimeUnit.SECONDS), () -> done.getCount() + " bounces to go");
         other.close();
         assertTrue(other.awaitEnd(LONG));
@@ -85,12 +86,12 @@ class JvmEventThreadTest {
     void timersFireInTheOrderOfTheirDeadlines() {
         List<String> order = new ArrayList<>();
         CompletableFuture<Void> last = new CompletableFuture<>();
-        stage.execute(() -> {
+        eventThread.execute(() -> {
             // Each delay counts from its own call, so only a very long delay is sure to be overtaken by later timers.
-            stage.schedule(TimeUnit.HOURS.toNanos(1), () -> order.add("overtaken"));
-            stage.schedule(0, () -> order.add("first"));
-            stage.schedule(20_000_000, () -> order.add("second"));
-            stage.schedule(30_000_000, () -> {
+            eventThread.schedule(TimeUnit.HOURS.toNanos(1), () -> order.add("overtaken"));
+            eventThread.schedule(0, () -> order.add("first"));
+            eventThread.schedule(20_000_000, () -> order.add("second"));
+            eventThread.schedule(30_000_000, () -> {
                 order.add("third");
                 last.complete(null);
             });
@@ -103,7 +104,7 @@ class JvmEventThreadTest {
     void timerDoesNotFireEarly() {
         long begin = System.nanoTime();
         CompletableFuture<Long> ended = new CompletableFuture<>();
-        stage.schedule(50_000_000, () -> ended.complete(System.nanoTime()));
+        eventThread.schedule(50_000_000, () -> ended.complete(System.nanoTime()));
         assertTrue(ended.join() - begin >= 50_000_000);
     }
 
@@ -113,11 +114,11 @@ class JvmEventThreadTest {
         Runnable[] again = new Runnable[1];
         again[0] = () -> {
             if (!ended.isDone()) {
-                stage.execute(again[0]);
+                eventThread.execute(again[0]);
             }
         };
-        stage.execute(again[0]);
-        stage.schedule(1_000_000, () -> ended.complete(null));
+        eventThread.execute(again[0]);
+        eventThread.schedule(1_000_000, () -> ended.complete(null));
         ended.join();
     }
 
@@ -126,10 +127,10 @@ class JvmEventThreadTest {
         AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Void> later = new CompletableFuture<>();
         CountDownLatch cancelled = new CountDownLatch(1);
-        stage.execute(() -> awaitQuietly(
+        eventThread.execute(() -> awaitQuietly(
                 cancelled)); // Block the event thread, so that the timer can't fire before the test cancels it.
-        EventThread.Timer timer = stage.schedule(20_000_000, runs::incrementAndGet);
-        stage.schedule(40_000_000, () -> later.complete(null));
+        EventThread.Timer timer = eventThread.schedule(20_000_000, runs::incrementAndGet);
+        eventThread.schedule(40_000_000, () -> later.complete(null));
         timer.cancel();
         cancelled.countDown();
         later.join();
@@ -140,11 +141,11 @@ class JvmEventThreadTest {
     void timerCancelledByAnEarlierTimerWithTheSameDeadlineDoesNotRun() {
         AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Void> later = new CompletableFuture<>();
-        stage.execute(() -> {
+        eventThread.execute(() -> {
             EventThread.Timer[] second = new EventThread.Timer[1];
-            stage.schedule(0, () -> second[0].cancel());
-            second[0] = stage.schedule(0, runs::incrementAndGet);
-            stage.schedule(1_000_000, () -> later.complete(null));
+            eventThread.schedule(0, () -> second[0].cancel());
+            second[0] = eventThread.schedule(0, runs::incrementAndGet);
+            eventThread.schedule(1_000_000, () -> later.complete(null));
         });
         later.join();
         assertEquals(0, runs.get());
@@ -153,7 +154,7 @@ class JvmEventThreadTest {
     @Test
     void exceptionFromATaskReachesTheFailureHandler() throws InterruptedException {
         AssertionError thrown = new AssertionError("as planned");
-        stage.execute(() -> {
+        eventThread.execute(() -> {
             throw thrown;
         });
         assertSame(thrown, failures.poll(60, TimeUnit.SECONDS));
@@ -162,7 +163,7 @@ class JvmEventThreadTest {
     @Test
     void exceptionFromATimerReachesTheFailureHandler() throws InterruptedException {
         IllegalStateException thrown = new IllegalStateException("as planned");
-        stage.schedule(1, () -> {
+        eventThread.schedule(1, () -> {
             throw thrown;
         });
         assertSame(thrown, failures.poll(60, TimeUnit.SECONDS));
@@ -170,7 +171,7 @@ class JvmEventThreadTest {
 
     @Test
     void failureIsReportedBeforeTheNextTaskRuns() {
-        stage.execute(() -> {
+        eventThread.execute(() -> {
             throw new IllegalStateException("as planned");
         });
         assertEquals(1, callOnThread(failures::size));
@@ -180,35 +181,35 @@ class JvmEventThreadTest {
     void tasksSubmittedBeforeClosingStillRun() throws InterruptedException {
         CountDownLatch go = new CountDownLatch(1);
         AtomicInteger runs = new AtomicInteger();
-        stage.execute(() -> awaitQuietly(go));
-        IntStream.range(0, 500).forEach(i -> stage.execute(runs::incrementAndGet));
-        stage.close();
+        eventThread.execute(() -> awaitQuietly(go));
+        IntStream.range(0, 500).forEach(i -> eventThread.execute(runs::incrementAndGet));
+        eventThread.close();
         go.countDown();
-        assertTrue(stage.awaitEnd(LONG));
+        assertTrue(eventThread.awaitEnd(LONG));
         assertEquals(500, runs.get());
     }
 
     @Test
     void tasksSubmittedAfterClosingAreDropped() throws InterruptedException {
         AtomicInteger runs = new AtomicInteger();
-        stage.close();
-        stage.execute(runs::incrementAndGet);
-        assertTrue(stage.awaitEnd(LONG));
+        eventThread.close();
+        eventThread.execute(runs::incrementAndGet);
+        assertTrue(eventThread.awaitEnd(LONG));
         assertEquals(0, runs.get());
     }
 
     @Test
     void closedThreadDoesNotWaitForPendingTimers() throws InterruptedException {
-        stage.schedule(TimeUnit.HOURS.toNanos(1), () -> {});
-        stage.close();
-        assertTrue(stage.awaitEnd(LONG));
+        eventThread.schedule(TimeUnit.HOURS.toNanos(1), () -> {});
+        eventThread.close();
+        assertTrue(eventThread.awaitEnd(LONG));
     }
 
     @Test
     void awaitEndOnTheThreadItselfReturnsAtOnce() {
         assertTrue(callOnThread(() -> {
             try {
-                return stage.awaitEnd(LONG);
+                return eventThread.awaitEnd(LONG);
             } catch (InterruptedException e) {
                 return false;
             }
@@ -283,7 +284,7 @@ class JvmEventThreadTest {
 
     private <T> T callOnThread(Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        stage.execute(() -> result.complete(task.get()));
+        eventThread.execute(() -> result.complete(task.get()));
         return result.join();
     }
 

@@ -203,8 +203,8 @@ class ProductionEnvironmentTest {
     void environmentMayBeClosedByItsOwnEventThread() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         ProductionEnvironment environment = new ProductionEnvironment(options(), closed::completeExceptionally);
-        EventThread stage = environment.newThread("loop");
-        stage.execute(() -> {
+        EventThread thread = environment.newThread("loop");
+        thread.execute(() -> {
             environment.close();
             closed.complete(null);
         });

@@ -28,7 +28,7 @@ class NodeFileTest {
             -12,
             "127.0.0.1:7481",
             new HardState(13, -14),
-            new Incarnation(15, 16),
+            new DataDirectoryIncarnation(15, 16),
             false,
             true,
             false,
@@ -36,7 +36,7 @@ class NodeFileTest {
             NodeRecord.ALL,
             "a-boot",
             Durability.MEDIUM,
-            Map.of(17L, new Incarnation(18, 19)));
+            Map.of(17L, new DataDirectoryIncarnation(18, 19)));
     static final NodeRecord SECOND = FIRST.withHardState(new HardState(14, 99));
 
     private static final int SLOT_BITS = NodeFileSlot.SIZE * 8;
@@ -65,7 +65,7 @@ class NodeFileTest {
         NodeRecord other = FIRST.withCluster(21)
                 .withAddress("127.0.0.1:7482")
                 .withHardState(new HardState(22, 23))
-                .withIncarnation(new Incarnation(24, 25))
+                .withIncarnation(new DataDirectoryIncarnation(24, 25))
                 .withHeard()
                 .withFounded(false)
                 .withClean(true)
@@ -80,7 +80,7 @@ class NodeFileTest {
                 -12,
                 "127.0.0.1:7482",
                 new HardState(22, 23),
-                new Incarnation(24, 25),
+                new DataDirectoryIncarnation(24, 25),
                 true,
                 false,
                 true,
@@ -88,13 +88,15 @@ class NodeFileTest {
                 20,
                 "",
                 Durability.HIGH,
-                Map.of(17L, new Incarnation(18, 19)));
+                Map.of(17L, new DataDirectoryIncarnation(18, 19)));
         assertEquals(expected, read(disk));
     }
 
     @Test
     void newIncarnationIsNotYetRecordedByAnyMember() {
-        assertFalse(FIRST.withHeard().withIncarnation(new Incarnation(16, 17)).heard());
+        assertFalse(FIRST.withHeard()
+                .withIncarnation(new DataDirectoryIncarnation(16, 17))
+                .heard());
     }
 
     @Test
@@ -299,7 +301,7 @@ class NodeFileTest {
                 2,
                 longest,
                 new HardState(1, 2),
-                new Incarnation(3, Long.MIN_VALUE),
+                new DataDirectoryIncarnation(3, Long.MIN_VALUE),
                 true,
                 true,
                 true,
@@ -315,9 +317,9 @@ class NodeFileTest {
     @Test
     void maximumNumberOfIncarnationsFitsBesideTheLongestTextFields() throws IOException {
         String longest = "x".repeat(NodeRecord.MAX_TEXT);
-        Map<Long, Incarnation> seen = new java.util.TreeMap<>();
+        Map<Long, DataDirectoryIncarnation> seen = new java.util.TreeMap<>();
         for (long store = 1; store <= NodeRecord.MAX_SEEN; store++) {
-            seen.put(-store, new Incarnation(store, Long.MIN_VALUE + store));
+            seen.put(-store, new DataDirectoryIncarnation(store, Long.MIN_VALUE + store));
         }
         NodeRecord record = new NodeRecord(
                         1,
@@ -325,7 +327,7 @@ class NodeFileTest {
                         2,
                         longest,
                         new HardState(1, 2),
-                        new Incarnation(3, Long.MIN_VALUE),
+                        new DataDirectoryIncarnation(3, Long.MIN_VALUE),
                         true,
                         true,
                         true,

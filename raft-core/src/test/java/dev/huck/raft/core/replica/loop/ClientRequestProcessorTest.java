@@ -13,8 +13,8 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 final class ClientRequestProcessorTest {
     private static final long MILLIS = 1_000_000L;
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final ClientRequestProcessor requests;
 
     ClientRequestProcessorTest() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         RaftStateLoader initial = new RaftStateLoader(
                 1,
                 new HardState(1, 0),
@@ -36,11 +36,11 @@ final class ClientRequestProcessorTest {
                 0,
                 LogPosition.START,
                 ConsensusLimits.DEFAULT);
-        Raft raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.stage.now());
+        Raft raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.manualThread.now());
         requests = new ClientRequestProcessor(
                 new ProcessResources(
-                        shell.environment, Options.builder().build(), null, shell.stage, null, null, null, null),
-                shell.stage,
+                        shell.environment, Options.builder().build(), null, shell.manualThread, null, null, null, null),
+                shell.manualThread,
                 raft,
                 shell.machines,
                 () -> {
@@ -59,7 +59,7 @@ final class ClientRequestProcessorTest {
     @Test
     void stalenessIsMeasuredFromTheCommitIndexRequestNotFromItsAnswer() {
         requests.refresh();
-        shell.stage.advanceTime(300 * MILLIS);
+        shell.manualThread.advanceTime(300 * MILLIS);
         requests.readReady(new RaftEffect.ReadReady(-1, 0));
         assertEquals("", reads(299).received());
         assertEquals(":0", reads(300).received());
@@ -68,9 +68,9 @@ final class ClientRequestProcessorTest {
     @Test
     void pendingCommitIndexRequestIsNotRepeatedAndKeepsItsStartTime() {
         requests.refresh();
-        shell.stage.advanceTime(200 * MILLIS);
+        shell.manualThread.advanceTime(200 * MILLIS);
         requests.refresh(); // a second reader asks while the first request is pending
-        shell.stage.advanceTime(100 * MILLIS);
+        shell.manualThread.advanceTime(100 * MILLIS);
         requests.readReady(new RaftEffect.ReadReady(-1, 0));
         assertEquals("", reads(299).received());
         requests.refresh();

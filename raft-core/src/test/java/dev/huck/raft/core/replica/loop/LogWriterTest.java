@@ -12,7 +12,7 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.testing.DelegatingLogStore;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when the log is synced, using a manually advanced clock. */
 class LogWriterTest {
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final List<Long> syncedAfterMillis = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final LogStore store = new DelegatingLogStore(new MemoryLogStore()) {
@@ -43,19 +43,19 @@ class LogWriterTest {
 
         @Override
         public void sync() throws IOException {
-            syncedAfterMillis.add(TimeUnit.NANOSECONDS.toMillis(stage.now()));
+            syncedAfterMillis.add(TimeUnit.NANOSECONDS.toMillis(thread.now()));
             super.sync();
         }
     };
     private final NodeTestEnvironment world = new NodeTestEnvironment(fresh -> store) {
         @Override
         public EventThread newThread(String name) {
-            return stage;
+            return thread;
         }
 
         @Override
         public long nanoTime() {
-            return stage.now() + diskBusyNanos;
+            return thread.now() + diskBusyNanos;
         }
     };
     private final NodeMetrics metrics = new NodeMetrics();
@@ -74,7 +74,7 @@ class LogWriterTest {
                 9,
                 "host:1",
                 new HardState(1, 9),
-                new Incarnation(1, 2),
+                new DataDirectoryIncarnation(1, 2),
                 true,
                 true,
                 false,
@@ -97,11 +97,11 @@ class LogWriterTest {
         written++;
         LogEntry entry = new LogEntry(written, 1, LogEntryCodec.noop(0));
         writer.write(new RaftEffect.Persist(written, null, null, 0, List.of(entry), 0, false));
-        stage.run();
+        thread.run();
     }
 
     private void pass(long millis) {
-        stage.advanceTime(TimeUnit.MILLISECONDS.toNanos(millis));
+        thread.advanceTime(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test
@@ -110,7 +110,7 @@ class LogWriterTest {
             long wait = level == Durability.MEDIUM ? 1_000 : 10_000;
             LogWriter writer = writer(level);
             syncedAfterMillis.clear();
-            long begun = TimeUnit.NANOSECONDS.toMillis(stage.now());
+            long begun = TimeUnit.NANOSECONDS.toMillis(thread.now());
             write(writer);
             pass(wait / 2);
             write(writer);

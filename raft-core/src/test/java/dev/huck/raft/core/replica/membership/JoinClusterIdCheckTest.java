@@ -11,8 +11,8 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
-import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.TestTransport;
@@ -32,26 +32,26 @@ class JoinClusterIdCheckTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long CALL_ID = 4711;
 
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final List<String> asked = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final Map<String, List<String>> names =
             Map.of("all:1", List.of("10.0.0.1:1", "10.0.0.9:1"), "later:1", List.of());
     private final PeerMessenger peers = new PeerMessenger(
             9,
-            new Incarnation(1, 1),
+            new DataDirectoryIncarnation(1, 1),
             "host:9",
             new TestTransport((address, frame) -> asked.add(address)),
             1,
             new NodeMetrics());
 
     private JoinClusterIdCheck startCheck(String join, long... members) {
-        ContactPoints contacts = new ContactPoints(
+        ClusterContactAddresses contacts = new ClusterContactAddresses(
                 join,
                 name -> CompletableFuture.completedFuture(names.getOrDefault(name, List.of(name))),
                 List::of,
-                stage);
-        JoinClusterIdCheck check = new JoinClusterIdCheck(peers, 9, contacts, stage, CALL_ID, failures::add);
+                thread);
+        JoinClusterIdCheck check = new JoinClusterIdCheck(peers, 9, contacts, thread, CALL_ID, failures::add);
         List<Member> all = Arrays.stream(members)
                 .mapToObj(id ->
                         new Member(id, "n" + id, "host:" + id, VotingStatus.VOTER, Member.SupportedVersions.CURRENT))
@@ -69,7 +69,7 @@ class JoinClusterIdCheckTest {
 
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            stage.advanceTime(SECOND);
+            thread.advanceTime(SECOND);
         }
     }
 

@@ -11,7 +11,7 @@ import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.ScriptedRaftDriver;
@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the results that callers of a leadership transfer receive. */
 class LeadershipTransfersTest {
-    private final ManualEventThread stage = new ManualEventThread();
-    private final PeerMessenger peers =
-            new PeerMessenger(1, new Incarnation(1, 1), "host:1", new TestTransport(), 1, new NodeMetrics());
+    private final ManualEventThread thread = new ManualEventThread();
+    private final PeerMessenger peers = new PeerMessenger(
+            1, new DataDirectoryIncarnation(1, 1), "host:1", new TestTransport(), 1, new NodeMetrics());
     private final List<RaftEvent> asked = new ArrayList<>();
     private final ScriptedRaftDriver core = new ScriptedRaftDriver();
 
     private LeadershipTransfers of(Raft raft) {
         peers.setConfiguration(raft.configuration());
-        return new LeadershipTransfers(stage, raft, peers, event -> {
+        return new LeadershipTransfers(thread, raft, peers, event -> {
             asked.add(event);
             core.step(raft, event);
         });
@@ -79,9 +79,9 @@ class LeadershipTransfersTest {
         CompletableFuture<Void> named = begin(transfers, "n2");
         CompletableFuture<Void> any = begin(transfers, "");
         assertFalse(named.isDone() || any.isDone());
-        stage.advanceTime(1_199_000_000L);
+        thread.advanceTime(1_199_000_000L);
         assertFalse(named.isDone() || any.isDone());
-        stage.advanceTime(1_000_000L);
+        thread.advanceTime(1_000_000L);
         assertEquals("BUSY host:2 did not take over leadership within an election timeout", failure(named));
         assertEquals("BUSY nobody took over leadership within an election timeout", failure(any));
     }

@@ -11,7 +11,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.TestTransport;
@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 class MemberStatusPollerTest {
     private static final Map<String, Long> METRICS = Map.of("term", 5L);
 
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final List<String> asked = new ArrayList<>();
     private final PeerMessenger peers = new PeerMessenger(
             1,
-            new Incarnation(1, 1),
+            new DataDirectoryIncarnation(1, 1),
             "host:1",
             new TestTransport((address, frame) -> asked.add(address)),
             1,
             new NodeMetrics());
-    private final MemberStatusPoller poller = new MemberStatusPoller(stage, peers, 1, () -> METRICS, 0);
+    private final MemberStatusPoller poller = new MemberStatusPoller(thread, peers, 1, () -> METRICS, 0);
     private final Configuration configuration = new Configuration(
             1,
             Stream.of(1L, 2L)
@@ -75,7 +75,7 @@ class MemberStatusPollerTest {
     @Test
     void reportOfSilentMemberIsEmptyAfterTimeout() {
         CompletableFuture<Optional<MemberReport>> report = ask("host:2");
-        stage.advanceTime(TimeUnit.SECONDS.toNanos(1));
+        thread.advanceTime(TimeUnit.SECONDS.toNanos(1));
         assertEquals(Optional.empty(), report.join());
     }
 

@@ -16,7 +16,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
@@ -37,8 +37,8 @@ class MembershipRequestHandlerTest {
     private final Map<String, PeerMessage> sent = new LinkedHashMap<>();
 
     private final List<RaftEvent> proposed = new ArrayList<>();
-    private final PeerMessenger peers =
-            new PeerMessenger(1, new Incarnation(1, 1), "host:1", new TestTransport(this::sent), 1, new NodeMetrics());
+    private final PeerMessenger peers = new PeerMessenger(
+            1, new DataDirectoryIncarnation(1, 1), "host:1", new TestTransport(this::sent), 1, new NodeMetrics());
     private final Configuration two =
             new Configuration(1, List.of(member(1), member(2)), Configuration.Settings.DEFAULT);
     private final MembershipRequestHandler handler = new MembershipRequestHandler(

@@ -17,12 +17,12 @@ import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.TestTransport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,11 +37,11 @@ import org.junit.jupiter.api.Test;
 class SelfRegistrationTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final List<JoinRequest> asked = new ArrayList<>();
     private final Set<String> askedAt = new TreeSet<>();
-    private final PeerMessenger peers =
-            new PeerMessenger(9, new Incarnation(1, 1), "host:9", new TestTransport(this::sent), 1, new NodeMetrics());
+    private final PeerMessenger peers = new PeerMessenger(
+            9, new DataDirectoryIncarnation(1, 1), "host:9", new TestTransport(this::sent), 1, new NodeMetrics());
     private Configuration configuration = Configuration.EMPTY;
     private long commit;
     private long leader = 1;
@@ -51,10 +51,10 @@ class SelfRegistrationTest {
     private final SelfRegistration registration;
 
     SelfRegistrationTest() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         Member self = member(9, "host:9", VotingStatus.JOINING);
         registration = new SelfRegistration(
-                shell.environment, shell.stage, peers, self, this::view, change -> {}, e -> ended = e);
+                shell.environment, shell.manualThread, peers, self, this::view, change -> {}, e -> ended = e);
     }
 
     private final List<String> addresses = new ArrayList<>();
@@ -99,7 +99,7 @@ class SelfRegistrationTest {
 
     private List<JoinRequest> askedWithin(long nanos) {
         asked.clear();
-        shell.stage.advanceTime(nanos);
+        shell.manualThread.advanceTime(nanos);
         return List.copyOf(asked);
     }
 

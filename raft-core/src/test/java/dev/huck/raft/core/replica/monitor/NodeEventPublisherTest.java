@@ -31,7 +31,7 @@ import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
@@ -51,38 +51,38 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the events and metrics that a node publishes. {@link StallWatchdogTest} covers stalls and silent peers. */
 class NodeEventPublisherTest {
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final NodeMetrics metrics = new NodeMetrics();
     private final List<NodeEvent> heard = new ArrayList<>();
 
     @Test
     void eventsAreDeliveredInOrderOnTheirOwnThread() {
-        NodeEventPublisher events = new NodeEventPublisher(name -> stage, () -> 7, heard::add, metrics);
+        NodeEventPublisher events = new NodeEventPublisher(name -> thread, () -> 7, heard::add, metrics);
         events.publish(new NodeEvent.SnapshotTaken(1));
         events.publish(new NodeEvent.SnapshotTaken(2));
         assertEquals(List.of(), heard);
-        stage.run();
+        thread.run();
         assertEquals(List.of(new NodeEvent.SnapshotTaken(1), new NodeEvent.SnapshotTaken(2)), heard);
     }
 
     @Test
     void eventsBeyondTheQueueLimitAreDroppedAndCounted() {
-        NodeEventPublisher events = new NodeEventPublisher(name -> stage, () -> 7, heard::add, metrics);
+        NodeEventPublisher events = new NodeEventPublisher(name -> thread, () -> 7, heard::add, metrics);
         for (int i = 0; i < NodeEventPublisher.MAX_QUEUED_EVENTS + 7; i++) {
             events.publish(new NodeEvent.SnapshotTaken(i));
         }
         assertEquals(7, metrics.get("events_dropped"));
-        stage.run();
+        thread.run();
         assertEquals(NodeEventPublisher.MAX_QUEUED_EVENTS, heard.size());
         events.publish(new NodeEvent.RecoveryEnded());
-        stage.run();
+        thread.run();
         assertEquals(new NodeEvent.RecoveryEnded(), heard.get(NodeEventPublisher.MAX_QUEUED_EVENTS));
     }
 
     @Test
     void listenerThatThrowsStillReceivesTheNextEvent() {
         NodeEventPublisher events = new NodeEventPublisher(
-                name -> stage,
+                name -> thread,
                 () -> 7,
                 event -> {
                     heard.add(event);
@@ -91,14 +91,14 @@ class NodeEventPublisherTest {
                 metrics);
         events.publish(new NodeEvent.SnapshotTaken(1));
         events.publish(new NodeEvent.SnapshotTaken(2));
-        stage.run();
+        thread.run();
         assertEquals(2, heard.size());
     }
 
     @Test
     void recentEventsAreKeptWithoutAListener() {
         NodeEventPublisher events =
-                new NodeEventPublisher(name -> stage, () -> 1_700_000_000_000_000_007L, null, metrics);
+                new NodeEventPublisher(name -> thread, () -> 1_700_000_000_000_000_007L, null, metrics);
         for (int i = 1; i <= 201; i++) {
             events.publish(new NodeEvent.SnapshotTaken(i));
         }
@@ -113,7 +113,7 @@ class NodeEventPublisherTest {
     void nodeEndIsTheLastNotificationOfAListener() {
         List<String> told = new ArrayList<>();
         NodeEventPublisher events = new NodeEventPublisher(
-                name -> stage,
+                name -> thread,
                 () -> 7,
                 new NodeListener() {
                     @Override
@@ -129,7 +129,7 @@ class NodeEventPublisherTest {
                 metrics);
         events.publish(new NodeEvent.RecoveryEnded());
         events.end(new HuckException.StartFailed("ERR nobody there", null));
-        stage.run();
+        thread.run();
         assertEquals(List.of("RecoveryEnded[]", "ERR nobody there"), told);
     }
 
@@ -179,13 +179,13 @@ class NodeEventPublisherTest {
     /** The observer of {@code host:1}, which is store 1 in a cluster with stores 2 and 3. */
     private final class ObservedNode {
         final PeerMessenger peers =
-                new PeerMessenger(1, new Incarnation(1, 1), "host:1", new TestTransport(), 1, metrics);
+                new PeerMessenger(1, new DataDirectoryIncarnation(1, 1), "host:1", new TestTransport(), 1, metrics);
         final Configuration three = new Configuration(7, List.of(member(1), member(2), member(3)), Settings.DEFAULT);
         final EventLoopObserver observer = new EventLoopObserver(
                 new NodeTestEnvironment(store -> store) {
                     @Override
                     public EventThread newThread(String name) {
-                        return stage;
+                        return thread;
                     }
                 },
                 Options.builder().listener(heard::add).build(),
@@ -220,7 +220,7 @@ class NodeEventPublisherTest {
         }
 
         void assertEvents(NodeEvent... events) {
-            stage.run();
+            thread.run();
             assertEquals(List.of(events), heard);
         }
     }
@@ -244,7 +244,7 @@ class NodeEventPublisherTest {
     void configurationChangeIsPublishedWithItsMembers() {
         ObservedNode node = new ObservedNode();
         node.observer.beforeEffect(new RaftEffect.ConfigurationChanged(node.three), node.view(), 9);
-        stage.run();
+        thread.run();
         NodeEvent.ConfigurationChanged changed = assertInstanceOf(NodeEvent.ConfigurationChanged.class, heard.get(0));
         assertEquals(7, changed.index());
         assertEquals(
@@ -323,7 +323,7 @@ class NodeEventPublisherTest {
         ObservedNode node = new ObservedNode();
         assertEquals(
                 "never",
-                StatusReports.raftEngineStats(node.view(), node.observer.contactNanos(), 0)
+                NodeStatusReports.raftEngineStats(node.view(), node.observer.contactNanos(), 0)
                         .get("last_contact"));
         RaftMessage other = new RaftMessage.PreVoteReply(3, 1, 4, false, LogPosition.START);
         node.observer.onEventProcessed(new RaftEvent.MessageReceived(other), 2);
@@ -333,7 +333,8 @@ class NodeEventPublisherTest {
         assertTrue(node.observer.contactNanos() >= 0);
         assertEquals(
                 "1500ms",
-                StatusReports.raftEngineStats(node.view(), 1_500_900_000L, 0).get("last_contact"));
+                NodeStatusReports.raftEngineStats(node.view(), 1_500_900_000L, 0)
+                        .get("last_contact"));
     }
 
     private static NodeEvent assertNotNullEvent(NodeEvent event) {

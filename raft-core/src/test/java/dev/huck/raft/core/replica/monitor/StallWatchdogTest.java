@@ -35,10 +35,10 @@ class StallWatchdogTest {
     private static final long MILLIS = 1_000_000L;
     private static final long LIMIT = Configuration.Settings.DEFAULT.electionMaxNanos();
 
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread thread = new ManualEventThread();
     private final List<NodeEvent> events = new ArrayList<>();
     private final StallWatchdog watchdog =
-            new StallWatchdog(new NodeEventPublisher(name -> stage, () -> 7, events::add, new NodeMetrics()));
+            new StallWatchdog(new NodeEventPublisher(name -> thread, () -> 7, events::add, new NodeMetrics()));
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private long now = 1_000 * MILLIS;
 
@@ -91,7 +91,7 @@ class StallWatchdogTest {
         raft.step(now, new RaftEvent.Tick());
         raft.effects();
         watchdog.check(raft, leads, now);
-        stage.run();
+        thread.run();
     }
 
     private long lines(String part) {
@@ -119,7 +119,7 @@ class StallWatchdogTest {
         raft.step(now, new RaftEvent.Persisted(Long.MAX_VALUE));
         raft.step(now, new RaftEvent.Synced(Long.MAX_VALUE));
         watchdog.check(raft, false, now);
-        stage.run();
+        thread.run();
         assertEquals(new NodeEvent.StallEnded("disk", LIMIT + 10_000 * MILLIS), events.get(1));
         assertEquals(1, lines("the disk works again after about"));
     }
@@ -146,7 +146,7 @@ class StallWatchdogTest {
         assertEquals(1, lines("the machine has made no progress"));
         raft.step(now, new RaftEvent.Applied(applies));
         watchdog.check(raft, true, now);
-        stage.run();
+        thread.run();
         assertEquals(new NodeEvent.StallEnded("machine", 10_000 * MILLIS), events.get(1));
     }
 

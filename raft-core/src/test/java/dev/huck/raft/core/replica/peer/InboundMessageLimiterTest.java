@@ -13,7 +13,7 @@ import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter.AdmittedMessage;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
@@ -94,8 +94,9 @@ class InboundMessageLimiterTest {
     void controlMessagesAreDroppedOnlyBeyondTensOfThousands() {
         int arrived = 0;
         PeerMessage vote = new RaftMessage.VoteReply(7, 1, 1, true);
-        int frame =
-                PeerCodec.encode(new PeerEnvelope(1, 0, 1, "127.0.0.1:7481", new Incarnation(1, 1), 1, vote)).length;
+        int frame = PeerCodec.encode(
+                        new PeerEnvelope(1, 0, 1, "127.0.0.1:7481", new DataDirectoryIncarnation(1, 1), 1, vote))
+                .length;
         while (arrived < 200_000 && limiter.admit(vote, frame, vote) != null) {
             arrived++;
         }

@@ -12,7 +12,7 @@ import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.TestTransport;
@@ -28,7 +28,12 @@ class PeerMessengerTest {
     private final List<String> sentTo = new ArrayList<>();
     private final NodeMetrics metrics = new NodeMetrics();
     private final PeerMessenger peers = new PeerMessenger(
-            1, new Incarnation(1, 1), "host:1", new TestTransport((address, frame) -> sentTo.add(address)), 1, metrics);
+            1,
+            new DataDirectoryIncarnation(1, 1),
+            "host:1",
+            new TestTransport((address, frame) -> sentTo.add(address)),
+            1,
+            metrics);
 
     private void receiveFrom(long store) {
         receiveFrom(store, "host:" + store);
@@ -37,7 +42,7 @@ class PeerMessengerTest {
     private void receiveFrom(long store, String address) {
         RaftMessage message = new RaftMessage.RecoveryQuery(store, 1, 1, 1);
         peers.received(
-                PeerCodec.encode(new PeerEnvelope(1, 0, 1, address, new Incarnation(1, 1), 0, message)),
+                PeerCodec.encode(new PeerEnvelope(1, 0, 1, address, new DataDirectoryIncarnation(1, 1), 0, message)),
                 sender -> {},
                 (envelope, taken) -> {});
     }
@@ -117,6 +122,7 @@ class PeerMessengerTest {
 
     private static byte[] frame(long cluster, long receiver) {
         RaftMessage message = new RaftMessage.RecoveryQuery(7, receiver, 1, 1);
-        return PeerCodec.encode(new PeerEnvelope(cluster, 0, receiver, "host:7", new Incarnation(1, 1), 0, message));
+        return PeerCodec.encode(
+                new PeerEnvelope(cluster, 0, receiver, "host:7", new DataDirectoryIncarnation(1, 1), 0, message));
     }
 }

@@ -9,8 +9,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.ManualEventThread;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class LargeEntryEncoderTest {
     private List<CommandOrigin> origins = List.of();
 
     LargeEntryEncoderTest() throws IOException {
-        ServerFixture shell = new ServerFixture();
+        CommandProcessingFixture shell = new CommandProcessingFixture();
         shell.connect().send("needwrite a", "needwrite b");
         writes = new ArrayList<>(shell.loop.submitted);
     }

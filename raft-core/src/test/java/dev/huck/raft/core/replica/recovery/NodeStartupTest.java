@@ -29,7 +29,7 @@ import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.platform.storage.CorruptNodeFileException;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
@@ -58,7 +58,7 @@ class NodeStartupTest {
                 9,
                 "host:1",
                 new HardState(term, vote),
-                new Incarnation(1, 2),
+                new DataDirectoryIncarnation(1, 2),
                 true,
                 founded,
                 false,
@@ -66,7 +66,7 @@ class NodeStartupTest {
                 NodeRecord.ALL,
                 "boot",
                 Durability.HIGH,
-                Map.of(17L, new Incarnation(1, 1)));
+                Map.of(17L, new DataDirectoryIncarnation(1, 1)));
     }
 
     private static SnapshotInfo snapshot(long index, long term) {

@@ -23,8 +23,8 @@ class PeerCodecFuzzTest {
     private static final long NANOS = Long.getLong("huck.fuzz.seconds", 0) * 1_000_000_000L;
     private static final long SEED = Long.getLong("huck.seed", 1);
 
-    private final List<byte[]> frames = SampleMessages.messages().stream()
-            .map(message -> PeerCodec.encode(SampleMessages.envelope(message)))
+    private final List<byte[]> frames = SamplePeerMessages.messages().stream()
+            .map(message -> PeerCodec.encode(SamplePeerMessages.envelope(message)))
             .toList();
 
     @Test

@@ -34,18 +34,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class PeerCodecTest {
-    private static final PeerEnvelope SMALL = SampleMessages.envelope(new TimeoutNow(1, -2, 3));
+    private static final PeerEnvelope SMALL = SamplePeerMessages.envelope(new TimeoutNow(1, -2, 3));
 
     static List<PeerMessage> messages() {
-        return SampleMessages.messages();
+        return SamplePeerMessages.messages();
     }
 
     @ParameterizedTest
     @MethodSource("messages")
     void messageReadsBackAsItWasWritten(PeerMessage message) throws MalformedFrameException {
-        PeerEnvelope envelope = SampleMessages.envelope(message);
+        PeerEnvelope envelope = SamplePeerMessages.envelope(message);
         PeerEnvelope read = PeerCodec.decode(PeerCodec.encode(envelope));
-        assertEquals(SampleMessages.describe(envelope), SampleMessages.describe(read));
+        assertEquals(SamplePeerMessages.describe(envelope), SamplePeerMessages.describe(read));
     }
 
     @Test
@@ -66,16 +66,16 @@ class PeerCodecTest {
 
     @Test
     void longEntryIsEncodedAsASeparateBufferWithoutCopying() throws MalformedFrameException {
-        byte[] payload = new byte[FrameWriter.ZERO_COPY_BYTES];
+        byte[] payload = new byte[PeerFrameWriter.ZERO_COPY_BYTES];
         Arrays.fill(payload, (byte) 7);
         List<LogEntry> entries =
                 List.of(new LogEntry(1, 1, new byte[9]), new LogEntry(2, 1, payload), new LogEntry(3, 1, new byte[8]));
-        PeerEnvelope envelope = SampleMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, entries, 6));
+        PeerEnvelope envelope = SamplePeerMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, entries, 6));
         List<ByteBuffer> parts = PeerCodec.encodeInParts(envelope);
         assertEquals(3, parts.size());
         assertSame(payload, parts.get(1).array());
         PeerEnvelope read = PeerCodec.decode(PeerCodec.encode(envelope));
-        assertEquals(SampleMessages.describe(envelope), SampleMessages.describe(read));
+        assertEquals(SamplePeerMessages.describe(envelope), SamplePeerMessages.describe(read));
     }
 
     /** Any change of this layout breaks the communication between two versions in a running cluster. */
@@ -100,7 +100,7 @@ class PeerCodecTest {
 
     @Test
     void messageIsEncodedInTheOldestProtocolVersionThatCanExpressIt() throws MalformedFrameException {
-        for (PeerMessage message : SampleMessages.messages()) {
+        for (PeerMessage message : SamplePeerMessages.messages()) {
             boolean two = message instanceof ServeChunk
                     || message instanceof RaftMessage.ChunkUnavailable
                     || message instanceof RaftMessage.FetchEntries
@@ -121,7 +121,7 @@ class PeerCodecTest {
                     || (message instanceof MemberStatusMessage.StatusReply answer
                             && !answer.statistics().isEmpty())
                     || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
-            byte[] frame = PeerCodec.encode(SampleMessages.envelope(message));
+            byte[] frame = PeerCodec.encode(SamplePeerMessages.envelope(message));
             int version = three ? 3 : two ? 2 : 1;
             assertEquals(version, frame[1], message.toString());
             if (version > 1) {
@@ -142,7 +142,7 @@ class PeerCodecTest {
     @Test
     void noMessageTypeIsAddedToTheFirstTwoProtocolVersions() {
         Set<Class<?>> kinds = messages().stream()
-                .filter(message -> MessageDecoder.version(message) <= 2)
+                .filter(message -> PeerMessageDecoder.version(message) <= 2)
                 .map(Object::getClass)
                 .collect(Collectors.toSet());
         assertEquals(32, kinds.size(), kinds::toString);
@@ -184,8 +184,8 @@ class PeerCodecTest {
 
     @Test
     void entryCountLargerThanTheFrameIsRefused() {
-        byte[] frame =
-                PeerCodec.encode(SampleMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, List.of(), 6)));
+        byte[] frame = PeerCodec.encode(
+                SamplePeerMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, List.of(), 6)));
         ByteBuffer.wrap(frame).putInt(frame.length - 8, Integer.MAX_VALUE);
         assertEquals("nonsense: 2147483647 entries after index 0 in 0 bytes", reason(withValidChecksum(frame)));
     }
@@ -201,7 +201,7 @@ class PeerCodecTest {
     void appendWithNonConsecutiveEntriesIsNotEncoded() {
         List<LogEntry> entries = List.of(new LogEntry(7, 1, new byte[0]));
         Append append = new Append(1, -2, 3, 4, 5, new LogPosition(5, 1), entries, 6);
-        assertThrows(IllegalArgumentException.class, () -> PeerCodec.encode(SampleMessages.envelope(append)));
+        assertThrows(IllegalArgumentException.class, () -> PeerCodec.encode(SamplePeerMessages.envelope(append)));
     }
 
     private static String reason(byte[] frame) {

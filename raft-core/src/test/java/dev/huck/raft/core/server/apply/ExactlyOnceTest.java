@@ -3,21 +3,21 @@ package dev.huck.raft.core.server.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Tests client sessions from the connection to the state machine: a retried command takes effect once. */
 class ExactlyOnceTest {
     private final MemoryDisk disk = new MemoryDisk();
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient guest;
 
     ExactlyOnceTest() throws IOException {
-        shell = new ServerFixture(disk);
+        shell = new CommandProcessingFixture(disk);
         guest = shell.connect();
     }
 
@@ -27,7 +27,7 @@ class ExactlyOnceTest {
         return guest.received();
     }
 
-    /** Opens a session, whose id is the timestamp of the first entry in a {@link ServerFixture}. */
+    /** Opens a session, whose id is the timestamp of the first entry in a {@link CommandProcessingFixture}. */
     private String open() {
         assertEquals(":1000", write("raft session open"));
         return "raft session do 1000 ";
@@ -60,7 +60,7 @@ class ExactlyOnceTest {
         assertEquals("+hello", guest.received());
         guest.send(session + "9 9 get");
         assertEquals("", guest.received());
-        assertEquals(QueuedOperation.OperationType.READ, shell.loop.submitted.get(0).kind);
+        assertEquals(QueuedClientCommand.OperationType.READ, shell.loop.submitted.get(0).kind);
     }
 
     @Test
@@ -99,9 +99,9 @@ class ExactlyOnceTest {
         String session = open();
         assertEquals(":1", write(session + "1 1 inc"));
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
-        ServerFixture restarted = new ServerFixture(disk);
+        CommandProcessingFixture restarted = new CommandProcessingFixture(disk);
         restarted.machines.boot();
         // A new test node numbers its entries from 1 again, and the snapshot covers two entries.
         restarted.commit("inc");
@@ -117,10 +117,10 @@ class ExactlyOnceTest {
         String session = open();
         assertEquals(":1", write(session + "1 1 inc"));
         shell.commit("raft session do 1000 2 2 error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(60_000_000_000L);
-        shell.stage.run();
+        shell.manualThread.advanceTime(60_000_000_000L);
+        shell.manualThread.run();
         shell.replayAfter(0);
         assertEquals(":2", write(session + "2 2 error"));
         assertEquals(":3", write("inc"));

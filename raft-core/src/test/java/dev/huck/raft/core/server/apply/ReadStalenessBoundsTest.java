@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -18,11 +18,11 @@ final class ReadStalenessBoundsTest {
     private static final long MILLIS = 1_000_000L;
     private static final ReadOptions LOW = ReadOptions.at(Consistency.LOW);
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final TestClient client;
 
     ReadStalenessBoundsTest() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -46,9 +46,9 @@ final class ReadStalenessBoundsTest {
     @Test
     void readWaitingForMinimumIndexTimesOut() {
         client.read(LOW.minIndex(2), "get");
-        shell.stage.advanceTime(9_900 * MILLIS);
+        shell.manualThread.advanceTime(9_900 * MILLIS);
         assertEquals("", client.received());
-        shell.stage.advanceTime(300 * MILLIS);
+        shell.manualThread.advanceTime(300 * MILLIS);
         String answer = client.received();
         assertTrue(
                 answer.startsWith("-CLUSTERDOWN this node has applied the log up to 0, but the read needs 2"), answer);
@@ -59,24 +59,24 @@ final class ReadStalenessBoundsTest {
         client.read(LOW.minIndex(2), "get");
         client.read(LOW.minIndex(2), "get");
         client.read(LOW.minIndex(3), "get");
-        shell.stage.advanceTime(10_200 * MILLIS);
+        shell.manualThread.advanceTime(10_200 * MILLIS);
         assertEquals(3, client.received().split("-CLUSTERDOWN", -1).length - 1);
     }
 
     @Test
     void laterReadHasItsOwnTimeout() {
         client.read(LOW.minIndex(2), "get");
-        shell.stage.advanceTime(9_000 * MILLIS);
+        shell.manualThread.advanceTime(9_000 * MILLIS);
         client.read(LOW.minIndex(2), "get");
-        shell.stage.advanceTime(1_200 * MILLIS);
+        shell.manualThread.advanceTime(1_200 * MILLIS);
         assertTrue(client.received().startsWith("-CLUSTERDOWN"));
-        shell.stage.advanceTime(8_500 * MILLIS);
+        shell.manualThread.advanceTime(8_500 * MILLIS);
         assertEquals("", client.received());
-        shell.stage.advanceTime(400 * MILLIS);
+        shell.manualThread.advanceTime(400 * MILLIS);
         assertTrue(client.received().startsWith("-CLUSTERDOWN"));
         // A read that arrives on an idle connection gets the full timeout too.
         client.read(LOW.minIndex(2), "get");
-        shell.stage.advanceTime(9_900 * MILLIS);
+        shell.manualThread.advanceTime(9_900 * MILLIS);
         assertEquals("", client.received());
         shell.commit("inc");
         shell.commit("inc");
@@ -97,7 +97,7 @@ final class ReadStalenessBoundsTest {
         client.read(maxStale(0), "get");
         assertEquals("", client.received());
         assertEquals(1, commitIndexRequests());
-        shell.machines.onCommitIndexConfirmed(1, shell.stage.now());
+        shell.machines.onCommitIndexConfirmed(1, shell.manualThread.now());
         assertEquals("", client.received(), "proven up to date at index 1, which is not applied yet");
         shell.commit("inc");
         assertEquals(":1", client.received());
@@ -105,11 +105,11 @@ final class ReadStalenessBoundsTest {
 
     @Test
     void confirmationIsReusedWhileWithinStalenessBound() {
-        shell.machines.onCommitIndexConfirmed(0, shell.stage.now());
-        shell.stage.advanceTime(400 * MILLIS);
+        shell.machines.onCommitIndexConfirmed(0, shell.manualThread.now());
+        shell.manualThread.advanceTime(400 * MILLIS);
         client.read(maxStale(500), "get");
         assertEquals(":0", client.received());
-        shell.stage.advanceTime(101 * MILLIS);
+        shell.manualThread.advanceTime(101 * MILLIS);
         client.read(maxStale(500), "get");
         assertEquals("", client.received());
         assertEquals(1, commitIndexRequests());
@@ -117,13 +117,13 @@ final class ReadStalenessBoundsTest {
 
     @Test
     void boundedStalenessReadFailsWithoutLeaderConfirmation() {
-        shell.machines.onCommitIndexConfirmed(0, shell.stage.now());
-        shell.stage.advanceTime(1000 * MILLIS);
+        shell.machines.onCommitIndexConfirmed(0, shell.manualThread.now());
+        shell.manualThread.advanceTime(1000 * MILLIS);
         client.read(maxStale(500), "get");
         assertEquals("", client.received());
-        shell.stage.advanceTime(400 * MILLIS);
+        shell.manualThread.advanceTime(400 * MILLIS);
         assertEquals("", client.received());
-        shell.stage.advanceTime(500 * MILLIS);
+        shell.manualThread.advanceTime(500 * MILLIS);
         String answer = client.received();
         assertTrue(answer.startsWith("-CLUSTERDOWN this node last confirmed "), answer);
     }
@@ -133,18 +133,18 @@ final class ReadStalenessBoundsTest {
         for (int i = 0; i < 5; i++) {
             client.read(maxStale(500), "get");
         }
-        shell.stage.advanceTime(900 * MILLIS);
+        shell.manualThread.advanceTime(900 * MILLIS);
         assertEquals(5, client.received().split("-CLUSTERDOWN", -1).length - 1);
     }
 
     @Test
     void confirmationIsDiscardedWhenMachineIsRebuilt() throws IOException {
-        shell.machines.onCommitIndexConfirmed(0, shell.stage.now());
-        shell.stage.run();
+        shell.machines.onCommitIndexConfirmed(0, shell.manualThread.now());
+        shell.manualThread.run();
         client.read(maxStale(60_000), "get");
         assertEquals(":0", client.received());
         shell.commit("error");
-        shell.stage.advanceTime(20_000 * MILLIS); // The state machine is rebuilt during this time.
+        shell.manualThread.advanceTime(20_000 * MILLIS); // The state machine is rebuilt during this time.
         client.read(maxStale(60_000), "get");
         assertEquals("", client.received());
     }
@@ -168,7 +168,7 @@ final class ReadStalenessBoundsTest {
         client.send("get");
         shell.commit("inc");
         assertEquals("", client.received());
-        shell.machines.onCommitIndexConfirmed(1, shell.stage.now());
+        shell.machines.onCommitIndexConfirmed(1, shell.manualThread.now());
         assertEquals(":1", client.received());
         assertEquals("+OK", client.send("raft read default").received());
         client.send("get");

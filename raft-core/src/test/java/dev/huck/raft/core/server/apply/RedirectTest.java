@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +19,9 @@ class RedirectTest {
         "SENTINEL, -READONLY You can't write against a read only replica.",
     })
     void redirectErrorHasFormatOfConfiguredMode(Redirect kind, String reply) throws IOException {
-        ServerFixture shell = new ServerFixture(Options.builder().redirect(kind).build());
-        ServerFixture.TestClient client = shell.connect().send("add foo");
+        CommandProcessingFixture shell =
+                new CommandProcessingFixture(Options.builder().redirect(kind).build());
+        CommandProcessingFixture.TestClient client = shell.connect().send("add foo");
         shell.machines.fail(List.of(shell.loop.take()), "TRY 127.0.0.1:7482");
         assertEquals(reply, client.received());
     }

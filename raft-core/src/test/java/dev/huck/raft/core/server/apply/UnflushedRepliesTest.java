@@ -8,13 +8,13 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.core.engine.reply.ResultCollector;
+import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MeteredConnection;
 import dev.huck.raft.core.testing.MeteredConnection.UnflushedBytesMeter;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +28,13 @@ final class UnflushedRepliesTest {
     private static final long MAX_UNFLUSHED_BYTES = (1 << 20) + (1 << 20) + 1000;
 
     private final UnflushedBytesMeter meter = new UnflushedBytesMeter();
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private List<MeteredConnection> connections;
     private List<ClientHandler> sessions;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         connections = new ArrayList<>();
         sessions = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
@@ -47,7 +47,7 @@ final class UnflushedRepliesTest {
     private void all(Consistency consistency, String... commands) {
         for (ClientHandler session : sessions) {
             for (String command : commands) {
-                session.submit(ServerFixture.command(command), ReadOptions.at(consistency));
+                session.submit(CommandProcessingFixture.command(command), ReadOptions.at(consistency));
             }
             session.flush();
         }
@@ -62,7 +62,7 @@ final class UnflushedRepliesTest {
     @Test
     void longRepliesToManyClientsAreFlushedOneByOne() {
         all(Consistency.LOW, "large");
-        shell.stage.run();
+        shell.manualThread.run();
         assertFlushes(1);
         assertTrue(meter.peakBytes <= MAX_UNFLUSHED_BYTES, meter.peakBytes + " bytes");
     }
@@ -71,7 +71,7 @@ final class UnflushedRepliesTest {
     void longRepliesOfReadsBeforeWriteAreFlushedDuringBatch() {
         all(Consistency.LOW, "large", "inc");
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(meter.peakBytes <= MAX_UNFLUSHED_BYTES, meter.peakBytes + " bytes");
     }
 
@@ -79,7 +79,7 @@ final class UnflushedRepliesTest {
     void longRepliesOfWritesInOneEntryAreFlushedDuringBatch() {
         all(Consistency.LOW, "swap");
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertFlushes(1);
         assertTrue(meter.peakBytes <= MAX_UNFLUSHED_BYTES, meter.peakBytes + " bytes");
     }
@@ -88,7 +88,7 @@ final class UnflushedRepliesTest {
     void manyMediumRepliesAreFlushedAtTotalLimit() {
         all(Consistency.LOW, "long 60000", "inc");
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(meter.peakBytes <= (1 << 20) + 60_100, meter.peakBytes + " bytes");
     }
 
@@ -99,7 +99,7 @@ final class UnflushedRepliesTest {
             session.submit(Command.of("long", 60_000), ReadOptions.at(Consistency.LOW));
         }
         session.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(5, connections.get(0).flushes);
         assertTrue(meter.peakBytes <= ReplyQueue.FLUSH_THRESHOLD_BYTES + 60_100, meter.peakBytes + " bytes");
     }
@@ -122,7 +122,7 @@ final class UnflushedRepliesTest {
         ClientHandler next = new ClientHandler(modest, shell.context, shell.machines);
         next.submit(Command.of("long", 10), ReadOptions.at(Consistency.LOW));
         next.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(List.of(1), before);
         assertEquals(50, connections.get(0).flushes);
     }
@@ -131,7 +131,7 @@ final class UnflushedRepliesTest {
     void shortRepliesOfOneBatchAreFlushedOncePerClient() {
         all(Consistency.LOW, "inc", "get", "PING", "inc", "long 100");
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertFlushes(1);
     }
 
@@ -154,21 +154,21 @@ final class UnflushedRepliesTest {
         session.submit(Command.of("large"), ReadOptions.at(Consistency.MEDIUM));
         session.flush();
         shell.loop.leaseValid = false;
-        QueuedOperation read = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
         shell.machines.readReady(List.of(read), 0, 3);
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(List.of(read), shell.loop.submitted);
         // One flush for the long reply and one at the end of the batch; the lease read has sent nothing.
         assertEquals(2, connections.get(0).flushes);
         shell.machines.readReady(List.of(read), 0, 0);
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(3, connections.get(0).flushes);
         assertEquals(0, shell.budget.held());
     }
 
     @Test
     void inProcessRepliesAreMeasuredInBytes() {
-        ResultCollector replies = new ResultCollector();
+        ReplyResultCollector replies = new ReplyResultCollector();
         replies.integer(1);
         int one = replies.mark();
         replies.bulk(new byte[100_000]);

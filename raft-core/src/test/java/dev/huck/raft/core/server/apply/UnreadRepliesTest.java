@@ -7,15 +7,15 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a client that does not read its replies costs no more than the memory of its commands. */
 final class UnreadRepliesTest {
     /** Returns a client that submits reads and whose connection becomes unwritable after each flush. */
-    private static ServerFixture.TestClient nonReadingClient(ServerFixture shell, int reads) {
-        ServerFixture.TestClient guest = shell.connect();
+    private static CommandProcessingFixture.TestClient nonReadingClient(CommandProcessingFixture shell, int reads) {
+        CommandProcessingFixture.TestClient guest = shell.connect();
         guest.connection.duringFlush = () -> guest.connection.writable = false;
         for (int i = 0; i < reads; i++) {
             guest.session.submit(Command.of("long", 60_000), ReadOptions.at(Consistency.LOW));
@@ -26,24 +26,24 @@ final class UnreadRepliesTest {
 
     @Test
     void commandsOfNonReadingClientWaitUntilConnectionIsWritable() throws IOException {
-        ServerFixture shell = new ServerFixture();
-        ServerFixture.TestClient guest = nonReadingClient(shell, 10);
-        shell.stage.run();
+        CommandProcessingFixture shell = new CommandProcessingFixture();
+        CommandProcessingFixture.TestClient guest = nonReadingClient(shell, 10);
+        shell.manualThread.run();
         assertEquals(1, guest.connection.flushes);
         shell.commit("inc"); // Other work continues meanwhile.
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(1, guest.connection.flushes);
         guest.connection.writable = true;
         guest.session.writable();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(5, guest.connection.flushes);
         assertEquals(0, guest.session.heldBytes());
     }
 
     @Test
     void readOfNonReadingClientDoesNotSeeItsLaterWrite() throws IOException {
-        ServerFixture shell = new ServerFixture();
-        ServerFixture.TestClient guest = shell.connect();
+        CommandProcessingFixture shell = new CommandProcessingFixture();
+        CommandProcessingFixture.TestClient guest = shell.connect();
         guest.connection.writable = false;
         guest.read(Consistency.LOW, "get").send("inc").read(Consistency.LOW, "get");
         shell.commitAll();
@@ -55,12 +55,12 @@ final class UnreadRepliesTest {
 
     @Test
     void nonReadingClientReleasesAllMemoryOnDisconnect() throws IOException {
-        ServerFixture shell = new ServerFixture();
-        ServerFixture.TestClient guest = nonReadingClient(shell, 10);
-        shell.stage.run();
+        CommandProcessingFixture shell = new CommandProcessingFixture();
+        CommandProcessingFixture.TestClient guest = nonReadingClient(shell, 10);
+        shell.manualThread.run();
         assertTrue(guest.session.heldBytes() > 0);
         guest.session.closed();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(0, guest.session.heldBytes());
         assertEquals(0, shell.budget.held());
     }
@@ -71,13 +71,13 @@ final class UnreadRepliesTest {
      */
     @Test
     void nonReadingClientsHoldAtMostHalfOfMemoryBudget() throws IOException {
-        ServerFixture shell = new ServerFixture(new ClientMemoryBudget(64 << 10));
-        ServerFixture.TestClient first = nonReadingClient(shell, 70);
-        shell.stage.run();
+        CommandProcessingFixture shell = new CommandProcessingFixture(new ClientMemoryBudget(64 << 10));
+        CommandProcessingFixture.TestClient first = nonReadingClient(shell, 70);
+        shell.manualThread.run();
         assertEquals(1, first.connection.flushes);
         long kept = shell.budget.held();
-        ServerFixture.TestClient second = nonReadingClient(shell, 70);
-        shell.stage.run();
+        CommandProcessingFixture.TestClient second = nonReadingClient(shell, 70);
+        shell.manualThread.run();
         assertTrue(second.connection.flushes > 1);
         assertTrue(shell.budget.held() <= 32 << 10, kept + " and then " + shell.budget.held());
     }

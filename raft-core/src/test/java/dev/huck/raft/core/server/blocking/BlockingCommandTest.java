@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ReplicationErrors;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +43,10 @@ class BlockingCommandTest extends QueueMachineTestBase {
     @Test
     void popThatFailsWhileBlockedConsumesNoElement() {
         TestClient guest = shell.connect().send("pop 0");
-        shell.stage.run();
-        QueuedOperation pop = shell.loop.take();
+        shell.manualThread.run();
+        QueuedClientCommand pop = shell.loop.take();
         shell.commit(pop);
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         assertTrue(received(guest).startsWith("-UNKNOWN"));
         pass(200_000_000);
@@ -65,7 +65,7 @@ class BlockingCommandTest extends QueueMachineTestBase {
     /** Commits a pop whose client has already timed out, and returns a second client that is blocked behind it. */
     private TestClient commitAfterATimeout() {
         TestClient late = shell.connect().send("pop 0");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.fail(List.of(shell.loop.take()), ReplicationErrors.UNKNOWN);
         assertTrue(received(late).startsWith("-UNKNOWN"));
         shell.commit("pop 0");
@@ -171,7 +171,7 @@ class BlockingCommandTest extends QueueMachineTestBase {
 
     @Test
     void withoutForwardingLeaderChangeFailsBlockedCommandAsNotExecuted() throws IOException {
-        shell = new ServerFixture(Options.builder().forward(false).build(), QueueMachine::new);
+        shell = new CommandProcessingFixture(Options.builder().forward(false).build(), QueueMachine::new);
         shell.boot();
         TestClient guest = shell.connect().send("pop 0");
         received(guest);
@@ -186,9 +186,9 @@ class BlockingCommandTest extends QueueMachineTestBase {
     void blockedCommandIsRestoredFromSnapshot() throws IOException {
         received(shell.connect().send("pop 0"));
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
-        ServerFixture restored = new ServerFixture(shell.disk, QueueMachine::new);
+        CommandProcessingFixture restored = new CommandProcessingFixture(shell.disk, QueueMachine::new);
         restored.boot();
         shell = restored;
         shell.wall = 1_500;
@@ -228,7 +228,7 @@ class BlockingCommandTest extends QueueMachineTestBase {
         TestClient guest = shell.connect().send("pop 0");
         assertEquals("", received(guest));
         shell.machines.onLocalDivergence(1, 0, false);
-        shell.stage.advanceTime(1_000_000_000L);
+        shell.manualThread.advanceTime(1_000_000_000L);
         shell.replayAfter(0);
         assertEquals("", received(guest));
         received(shell.connect().send("push b"));
@@ -241,7 +241,7 @@ class BlockingCommandTest extends QueueMachineTestBase {
         assertEquals("", received(guest));
         shell.loop.forwards = true; // The node has lost leadership and receives no more entries.
         for (int i = 0; i < 8; i++) {
-            shell.stage.advanceTime(1_000_000_000L);
+            shell.manualThread.advanceTime(1_000_000_000L);
         }
         assertTrue(guest.received().startsWith("-UNKNOWN"));
     }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.ReplicationErrors;
-import dev.huck.raft.core.engine.reply.ReplyGuard;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.TextReplySink;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +102,7 @@ class DeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void ackForBufferedReplyIsSentOnceReplyIsWritten() {
         TestClient guest = shell.connect();
-        QueuedOperation earlier = servedOutOfTurn(guest);
+        QueuedClientCommand earlier = servedOutOfTurn(guest);
         assertQueueHolds("[]");
         shell.commit(earlier);
         assertTrue(guest.received().endsWith("$registered"));
@@ -112,18 +112,18 @@ class DeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void ackIsNotSentIfClientDisconnectsBeforeBufferedReplyIsWritten() {
         TestClient gone = shell.connect();
-        QueuedOperation earlier = servedOutOfTurn(gone);
+        QueuedClientCommand earlier = servedOutOfTurn(gone);
         gone.session.closed();
         shell.commit(earlier);
         assertQueueHolds("[a]");
     }
 
     /** Serves a pop while an earlier command is uncommitted, and returns that earlier command. */
-    private QueuedOperation servedOutOfTurn(TestClient guest) {
+    private QueuedClientCommand servedOutOfTurn(TestClient guest) {
         shell.commit("push registered");
         guest.send("push a", "pop 0");
-        shell.stage.run();
-        List<QueuedOperation> both = List.copyOf(shell.loop.submitted);
+        shell.manualThread.run();
+        List<QueuedClientCommand> both = List.copyOf(shell.loop.submitted);
         shell.loop.submitted.clear();
         shell.commit(both.get(1));
         assertEquals("", guest.received());
@@ -151,7 +151,7 @@ class DeliveryAckTest extends PopDeliveryTestBase {
     @ValueSource(booleans = {false, true})
     void followerSendsAckIfLeaderRepliedBeforeLocalApply(boolean waits) {
         forwardedPop();
-        QueuedOperation pop = shell.loop.take();
+        QueuedClientCommand pop = shell.loop.take();
         Command command = pop.command;
         relay(pop, reply -> reply.text("registered"));
         pop.command = command;
@@ -169,8 +169,8 @@ class DeliveryAckTest extends PopDeliveryTestBase {
     void followerSendsAckEvenIfItDidNotKnowMembersYet() {
         shell.loop.forwards = true;
         shell.connect().send("pop 0");
-        shell.stage.run();
-        QueuedOperation pop = shell.loop.take();
+        shell.manualThread.run();
+        QueuedClientCommand pop = shell.loop.take();
         Command command = pop.command;
         relay(pop, reply -> reply.text("registered"));
         pop.command = command;
@@ -204,7 +204,7 @@ class DeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void followerSendsNoAckForTooLongReply() {
         TestClient guest = blockedAtLeader();
-        relay(guest.session.replies().blockedAtLeader, reply -> reply.error(ReplyGuard.TOO_LONG));
+        relay(guest.session.replies().blockedAtLeader, reply -> reply.error(ExactlyOneReplyGuard.TOO_LONG));
         shell.commit("push registered");
         assertQueueHolds("[registered]");
     }

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.machine.InternalCommands;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void immediatePopAtLostLeaderIsAnsweredFromLog() {
         TestClient guest = forwardedPop();
-        QueuedOperation pop = shell.loop.take();
+        QueuedClientCommand pop = shell.loop.take();
         shell.commit("push a");
         loseLeader(pop);
         shell.commitForwarded(pop);
@@ -30,7 +30,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void followerSeesInLogThatCommandBlocksAndCompletes() {
         TestClient guest = forwardedPop();
-        QueuedOperation pop = shell.loop.take();
+        QueuedClientCommand pop = shell.loop.take();
         shell.commitForwarded(pop);
         assertEquals("", guest.received());
         assertTrue(guest.session.isBlocked());
@@ -51,14 +51,14 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
         TestClient guest = shell.connect();
         guest.read(Consistency.MEDIUM, "rung");
         guest.send("pop 0");
-        shell.stage.run();
-        QueuedOperation read = shell.loop.take();
+        shell.manualThread.run();
+        QueuedClientCommand read = shell.loop.take();
         ReplyCodec popped = new ReplyCodec();
         popped.simple("a");
         shell.machines.relayReply(shell.loop.take(), 0, popped.take().get(0));
         read.willReturn();
         shell.machines.returnRequests(List.of(read));
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.readReady(List.of(shell.loop.take()), 0, 0);
         String replies = guest.received();
         assertTrue(replies.startsWith("-CLUSTERDOWN the state may already include a later write"), replies);
@@ -70,10 +70,10 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     void commandsBehindForwardedBlockedCommandAreDroppedOnDisconnect() {
         shell.loop.forwards = true;
         TestClient guest = shell.connect().send("pop 0", "push x");
-        shell.stage.run();
-        QueuedOperation pop = shell.loop.take();
+        shell.manualThread.run();
+        QueuedClientCommand pop = shell.loop.take();
         shell.machines.relayReply(pop, 0, new byte[0]);
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.fail(List.of(pop), "UNKNOWN");
         guest.session.inputEnded();
         assertEquals("", guest.received());
@@ -85,9 +85,9 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     void clientUnblockEndsCommandBlockedAtLeader() {
         TestClient guest = blockedAtLeader();
         TestClient other = unblock(guest, true);
-        shell.stage.run();
-        QueuedOperation unblock = shell.loop.take();
-        assertEquals(new CommandPosition(2, 0), InternalCommands.targetOf(Objects.requireNonNull(unblock.command)));
+        shell.manualThread.run();
+        QueuedClientCommand unblock = shell.loop.take();
+        assertEquals(new CommandPosition(2, 0), InternalLogCommands.targetOf(Objects.requireNonNull(unblock.command)));
         shell.commitForwarded(unblock);
         assertEquals(":1", other.received());
         assertEquals("", guest.received(), "the leader answers");
@@ -96,7 +96,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandBlockedAtLostLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedOperation pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
+        QueuedClientCommand pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
         long lost = shell.term;
         shell.beginTerm();
         shell.commit("push a");
@@ -104,7 +104,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
         assertEquals(List.of(), shell.loop.submitted, "the command is not resent while the old link holds it");
         pop.willReturn();
         shell.machines.resolveFromLog(List.of(pop), lost);
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commitForwarded(shell.loop.take());
         assertEquals("$a", guest.received());
     }
@@ -112,7 +112,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandCancelledByFormerLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedOperation pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
+        QueuedClientCommand pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
         ReplyCodec released = new ReplyCodec();
         released.error(BlockedClients.RELEASED);
         shell.machines.relayReply(pop, 3, released.take().get(0));

@@ -4,30 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The base class for tests of the push-backs and delivery acknowledgements that a node writes after a pop. */
 abstract class PopDeliveryTestBase extends QueueMachineTestBase {
-    void relay(QueuedOperation forwarded, Consumer<ReplyCodec> answer) {
+    void relay(QueuedClientCommand forwarded, Consumer<ReplyCodec> answer) {
         ReplyCodec reply = new ReplyCodec();
         answer.accept(reply);
         shell.machines.relayReply(forwarded, 0, reply.take().get(0));
-        shell.stage.run();
+        shell.manualThread.run();
     }
 
-    void fail(QueuedOperation write, String error) {
+    void fail(QueuedClientCommand write, String error) {
         shell.machines.fail(List.of(write), error);
         settle();
         settle();
     }
 
     void settle() {
-        shell.stage.run();
-        shell.stage.advanceTime(200_000_000);
+        shell.manualThread.run();
+        shell.manualThread.advanceTime(200_000_000);
     }
 
     void assertQueueHolds(String elements) {

@@ -3,8 +3,8 @@ package dev.huck.raft.core.server.command;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +15,7 @@ final class AclGenPassTest {
     private final TestClient client;
 
     AclGenPassTest() throws IOException {
-        client = new ServerFixture().connect();
+        client = new CommandProcessingFixture().connect();
     }
 
     private String answer(String bits) {

@@ -19,9 +19,9 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.List;
@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
 
 /** Checks the exact replies of the built-in commands. */
 final class BuiltInCommandsTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -168,7 +168,7 @@ final class BuiltInCommandsTest {
         client.send("inc", "RAFTSNAPSHOT");
         client.session.closed();
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.calls.contains("snapshot"));
         shell.loop.request.complete(null);
         assertEquals("", client.received());
@@ -408,8 +408,8 @@ final class BuiltInCommandsTest {
             default -> throw CommandException.unknown(command);
         });
         shell.builtIns.check(clashing); // By default there is only a warning, so that older programs keep working.
-        ServerFixture strict =
-                new ServerFixture(Options.builder().refusesHiddenCommands(true).build());
+        CommandProcessingFixture strict = new CommandProcessingFixture(
+                Options.builder().refusesHiddenCommands(true).build());
         HuckException.StartFailed refused =
                 assertThrows(HuckException.StartFailed.class, () -> strict.builtIns.check(clashing));
         assertEquals(
@@ -445,7 +445,8 @@ final class BuiltInCommandsTest {
     @ParameterizedTest
     @CsvSource({"raftstate, node", "hello3, transport"})
     void shadowedDeclaredCommandFailsTheStart(String name, String whose) throws IOException {
-        ServerFixture clashing = new ServerFixture(new MemoryDisk(), () -> new SingleCommandMachine(name));
+        CommandProcessingFixture clashing =
+                new CommandProcessingFixture(new MemoryDisk(), () -> new SingleCommandMachine(name));
         HuckException.StartFailed refused = assertThrows(
                 HuckException.StartFailed.class, () -> clashing.builtIns.check(clashing.context.machine()));
         assertEquals(

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that the replies of {@code COMMAND} have the structure that Redis clients parse. */
 final class CommandIntrospectionCommandsTest {
     private static final String GET = "$get :1 %s1 +readonly :0 :0 :0 %s2 +@read +@slow *0 *0 *0";
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
     private TestClient resp3;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
         resp3 = shell.new TestClient(true);
     }
@@ -39,10 +39,10 @@ final class CommandIntrospectionCommandsTest {
     @Test
     void adminCommandsAreServedWhileFullAndTheirFlagIsHiddenFromClients() {
         for (String line : new String[] {"ACL LIST", "COMMAND", "CONFIG GET maxclients", "INFO", "RAFT nosuch"}) {
-            assertTrue(client.session.servesWhileFull(ServerFixture.command(line)), line);
+            assertTrue(client.session.servesWhileFull(CommandProcessingFixture.command(line)), line);
         }
         for (String line : new String[] {"PING", "GET", "CLUSTER INFO", "RAFTSTATE", "SHUTDOWN", "nosuch"}) {
-            assertFalse(client.session.servesWhileFull(ServerFixture.command(line)), line);
+            assertFalse(client.session.servesWhileFull(CommandProcessingFixture.command(line)), line);
         }
         assertFalse(client.send("COMMAND").received().contains("while_full"));
     }

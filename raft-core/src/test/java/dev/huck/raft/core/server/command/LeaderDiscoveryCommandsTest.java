@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +24,11 @@ final class LeaderDiscoveryCommandsTest {
     private static final String ONE = "0000000000000001000000000000000000000000";
     private static final String TWO = "0000000000000002000000000000000000000000";
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final TestClient client;
 
     LeaderDiscoveryCommandsTest() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -112,7 +112,7 @@ final class LeaderDiscoveryCommandsTest {
         assertEquals(1, shell.loop.statusPolls);
 
         follow(Optional.empty(), "Follower");
-        shell.stage.advanceTime(TimeUnit.SECONDS.toNanos(1));
+        shell.manualThread.advanceTime(TimeUnit.SECONDS.toNanos(1));
         assertTrue(answer("CLUSTER SHARDS").endsWith("$health $online"));
     }
 
@@ -121,9 +121,9 @@ final class LeaderDiscoveryCommandsTest {
         follow(Optional.empty(), "Timeout");
         answer("CLUSTER NODES");
         shell.loop.states = new CompletableFuture<>();
-        shell.stage.advanceTime(TimeUnit.SECONDS.toNanos(4));
+        shell.manualThread.advanceTime(TimeUnit.SECONDS.toNanos(4));
         assertTrue(answer("CLUSTER SHARDS").endsWith("$health $fail"));
-        shell.stage.advanceTime(TimeUnit.SECONDS.toNanos(1));
+        shell.manualThread.advanceTime(TimeUnit.SECONDS.toNanos(1));
         assertTrue(answer("SENTINEL SENTINELS mymaster").contains("$flags $sentinel $"), "that result is too old");
         assertEquals(2, shell.loop.statusPolls);
     }

@@ -3,8 +3,8 @@ package dev.huck.raft.core.server.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Health.Check;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,14 +13,14 @@ class ReadinessCheckTest {
     /** Load balancers then send new clients elsewhere, while the node still serves its connected clients. */
     @Test
     void nodeThatIsStoppingIsNotReady() throws IOException {
-        ServerFixture shell = new ServerFixture(new MemoryDisk());
+        CommandProcessingFixture shell = new CommandProcessingFixture(new MemoryDisk());
         shell.boot();
         assertEquals(List.of("runs"), node(shell));
         shell.loop.stopping = true;
         assertEquals(List.of("is stopping"), node(shell));
     }
 
-    private static List<String> node(ServerFixture shell) {
+    private static List<String> node(CommandProcessingFixture shell) {
         return ReadinessCheck.of(shell.loop, null).checks().stream()
                 .filter(check -> check.name().equals("node"))
                 .map(Check::detail)

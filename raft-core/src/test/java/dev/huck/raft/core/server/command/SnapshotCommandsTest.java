@@ -3,30 +3,30 @@ package dev.huck.raft.core.server.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** {@code SAVE} guarantees a snapshot of all entries applied before it, but not of later entries. */
 final class SnapshotCommandsTest {
-    private ServerFixture shell;
-    private ServerFixture.TestClient client;
+    private CommandProcessingFixture shell;
+    private CommandProcessingFixture.TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
     private void write() {
         shell.loop.appliedIndex = shell.commit("inc").index();
-        shell.stage.run();
+        shell.manualThread.run();
     }
 
     private void capture() {
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
     }
 
     private void store() {

@@ -11,8 +11,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -30,15 +30,15 @@ class AuthenticationAndAclTest {
     private static final String WRONG_PASSWORD = "WRONGPASS invalid username-password pair or user is disabled.";
     private static final long TENTH_OF_SECOND = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient owner;
 
     @BeforeEach
     void start() throws IOException {
-        shell = new ServerFixture(Options.builder().password(SECRET).build());
+        shell = new CommandProcessingFixture(Options.builder().password(SECRET).build());
         shell.boot();
         shell.machines.start(0);
-        shell.stage.run();
+        shell.manualThread.run();
         owner = shell.connect();
         assertNull(login(owner, null, SECRET));
     }
@@ -49,10 +49,10 @@ class AuthenticationAndAclTest {
 
     /** Commits all submitted writes, and returns the replies that the client has received. */
     private String received(TestClient guest) {
-        shell.stage.run();
+        shell.manualThread.run();
         while (!shell.loop.submitted.isEmpty()) {
             shell.commitAll();
-            shell.stage.run();
+            shell.manualThread.run();
         }
         return guest.received();
     }
@@ -81,7 +81,7 @@ class AuthenticationAndAclTest {
     @Test
     void userPermissionsAreEnforcedAndLogHoldsOnlyPasswordHashes() {
         owner.send("ACL SETUSER app on >letmein +ping (+echo)");
-        shell.stage.run();
+        shell.manualThread.run();
         String logged = shell.loop.submitted.get(0).command.toString() + words(shell.loop.submitted.get(0).command);
         assertFalse(logged.contains("letmein"), logged);
         assertTrue(logged.contains("#1c8bfe8f801d79745c4631d09fff36c82aa37fc4cce4fc946683d7b336b63032"), logged);
@@ -183,15 +183,15 @@ class AuthenticationAndAclTest {
             guest.session.flush();
             assertEquals("-" + WRONG_PASSWORD, guest.received(), "the first failed logins are not delayed");
         }
-        long began = shell.stage.now();
+        long began = shell.manualThread.now();
         int guesses = 0;
-        while (shell.stage.now() - began < 20 * TENTH_OF_SECOND && guesses < 100) {
+        while (shell.manualThread.now() - began < 20 * TENTH_OF_SECOND && guesses < 100) {
             login(guest, "default", "guess");
             guest.session.reply(sink -> sink.error(WRONG_PASSWORD));
             guest.session.flush();
             assertFalse(guest.connection.reading, "nothing more is read meanwhile");
             while (guest.received().isEmpty()) {
-                shell.stage.advanceTime(TENTH_OF_SECOND / 10);
+                shell.manualThread.advanceTime(TENTH_OF_SECOND / 10);
             }
             assertTrue(guest.connection.reading);
             guesses++;
@@ -210,7 +210,7 @@ class AuthenticationAndAclTest {
         }
         assertTrue(answer.startsWith("BUSY too many wrong passwords"), answer);
         assertTrue(guesses < 40, guesses + " guesses at once");
-        shell.stage.advanceTime(50 * TENTH_OF_SECOND);
+        shell.manualThread.advanceTime(50 * TENTH_OF_SECOND);
         assertNull(login(shell.connect(), "default", SECRET));
     }
 
@@ -235,7 +235,7 @@ class AuthenticationAndAclTest {
     private String answer(LocalClient client, String name, Object... arguments) {
         CompletableFuture<Answer> answer =
                 client.ask(Command.of(name, arguments)).toCompletableFuture();
-        shell.stage.run();
+        shell.manualThread.run();
         Result result = answer.join().result();
         return result instanceof Result.Error error ? error.message() : result.asString();
     }
@@ -267,9 +267,9 @@ class AuthenticationAndAclTest {
         set("app on nopass +ping");
         TestClient app = loggedInAs("app");
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(TENTH_OF_SECOND);
+        shell.manualThread.advanceTime(TENTH_OF_SECOND);
         assertEquals(0, shell.machines.appliedIndex());
         assertEquals("+PONG", app.send("ping").received());
         loggedInAs("app");

@@ -18,10 +18,10 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import dev.huck.raft.core.testing.TestConnection;
 import java.io.DataInput;
 import java.io.IOException;
@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
  * forwarded.
  */
 final class CallerIdentityTest {
-    private final ServerFixture shell = new ServerFixture(new MemoryDisk(), LoginRequiredMachine::new);
+    private final CommandProcessingFixture shell =
+            new CommandProcessingFixture(new MemoryDisk(), LoginRequiredMachine::new);
 
     CallerIdentityTest() throws IOException {
         shell.boot();
@@ -107,12 +108,12 @@ final class CallerIdentityTest {
         client.submitRouted(Command.of("inc"), null, 0);
         client.flush();
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(":1", connection.replies.received());
 
         client.submit(Command.of("get"), ReadOptions.at(Consistency.LOW));
         client.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(":1", connection.replies.received());
     }
 
@@ -126,8 +127,8 @@ final class CallerIdentityTest {
         assertEquals("+OK", guest.received());
         guest.read(Consistency.MEDIUM, "get");
         guest.send("inc");
-        shell.stage.run();
-        QueuedOperation read = shell.loop.take();
+        shell.manualThread.run();
+        QueuedClientCommand read = shell.loop.take();
         assertFalse(read.forward);
         assertTrue(shell.loop.submitted.isEmpty(), "the write would come back through the log before the read");
         shell.machines.readReady(List.of(read), 0, 0);

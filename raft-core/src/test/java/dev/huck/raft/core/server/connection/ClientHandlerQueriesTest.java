@@ -2,8 +2,8 @@ package dev.huck.raft.core.server.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the methods by which a transport asks whether a command is known, and resets a connection. */
 final class ClientHandlerQueriesTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -37,7 +37,7 @@ final class ClientHandlerQueriesTest {
         "MULTI, false",
     })
     void commandIsKnownUnlessRejectedAsUnknown(String command, boolean known) {
-        assertEquals(known, client.session.knows(ServerFixture.command(command)));
+        assertEquals(known, client.session.knows(CommandProcessingFixture.command(command)));
         assertEquals("", client.received());
     }
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the commands of a connection take effect and are answered in order. */
 final class CommandOrderTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -29,7 +29,7 @@ final class CommandOrderTest {
     void idleConnectionAnswersLocalCommandOnItsOwnThread() {
         client.send("PING", "hello", "echo x");
         assertEquals("+PONG +hello $x", client.connection.received());
-        assertEquals(0, shell.stage.wakeUps);
+        assertEquals(0, shell.manualThread.wakeUps);
     }
 
     @Test
@@ -45,22 +45,22 @@ final class CommandOrderTest {
         client.send("inc");
         shell.commitAll();
         assertEquals(":1", client.received());
-        int wakeUps = shell.stage.wakeUps;
+        int wakeUps = shell.manualThread.wakeUps;
         client.send("PING");
         assertEquals("+PONG", client.connection.received());
-        assertEquals(wakeUps, shell.stage.wakeUps);
+        assertEquals(wakeUps, shell.manualThread.wakeUps);
     }
 
     @Test
     void connectionThreadDoesNotWriteWhileMachineThreadFlushes() {
         client.send("inc");
         client.connection.duringFlush = () -> {
-            client.session.submit(ServerFixture.command("PING"));
+            client.session.submit(CommandProcessingFixture.command("PING"));
             // If the reply were written now, it would go out with the flush in progress.
             assertFalse(client.connection.replies().toString().contains("PONG"));
         };
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(":1", client.connection.received());
         client.session.flush();
         assertEquals("+PONG", client.received());
@@ -69,7 +69,7 @@ final class CommandOrderTest {
     @Test
     void readSeesEarlierWriteOfItsConnection() {
         client.send("inc", "get");
-        QueuedOperation write = shell.loop.take();
+        QueuedClientCommand write = shell.loop.take();
         shell.machines.readReady(List.of(shell.loop.take()), 0, 0);
         assertEquals("", client.received());
         shell.commit(write);
@@ -79,9 +79,9 @@ final class CommandOrderTest {
     @Test
     void pendingReadRunsJustBeforeLaterWriteOfItsConnection() {
         client.send("inc", "get", "inc");
-        QueuedOperation first = shell.loop.take();
+        QueuedClientCommand first = shell.loop.take();
         shell.loop.take();
-        QueuedOperation second = shell.loop.take();
+        QueuedClientCommand second = shell.loop.take();
         shell.commit(first, second);
         assertEquals(":1 :1 :2", client.received());
     }
@@ -99,7 +99,7 @@ final class CommandOrderTest {
     @Test
     void lateConfirmationOfAnsweredReadIsIgnored() {
         client.send("get", "inc");
-        QueuedOperation read = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
         shell.commitAll();
         assertEquals(":0 :1", client.received());
         shell.machines.readReady(List.of(read), 1, 0);
@@ -143,8 +143,8 @@ final class CommandOrderTest {
     @Test
     void rejectedWriteKeepsItsPlaceInReplyOrder() {
         client.send("inc", "inc", "get");
-        QueuedOperation first = shell.loop.take();
-        QueuedOperation second = shell.loop.take();
+        QueuedClientCommand first = shell.loop.take();
+        QueuedClientCommand second = shell.loop.take();
         shell.machines.readReady(List.of(shell.loop.take()), 0, 0);
         shell.machines.fail(List.of(second), "BUSY later");
         assertEquals("", client.received());
@@ -156,7 +156,7 @@ final class CommandOrderTest {
     void readDoesNotSeeLaterTimedOutWriteThatIsAppliedAfterAll() {
         client.send("get", "inc");
         shell.loop.take();
-        QueuedOperation write = shell.loop.take();
+        QueuedClientCommand write = shell.loop.take();
         shell.machines.fail(List.of(write), "UNKNOWN timed out");
         assertEquals("", client.received());
         shell.commit(write);
@@ -166,8 +166,8 @@ final class CommandOrderTest {
     @Test
     void readIsRejectedIfLaterWriteWithUnknownOutcomeMayBeApplied() {
         client.send("get", "inc");
-        QueuedOperation read = shell.loop.take();
-        QueuedOperation write = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
+        QueuedClientCommand write = shell.loop.take();
         shell.machines.fail(List.of(write), "UNKNOWN timed out");
         shell.commit("inc");
         shell.machines.readReady(List.of(read), 1, 0);
@@ -188,7 +188,7 @@ final class CommandOrderTest {
     @Test
     void writesAppliedBehindASlowCommandAreAnsweredAfterIt() {
         client.send("RAFTSNAPSHOT", "inc", "get", "inc", "PING", "INFO keyspace");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commitAll();
         assertEquals("", client.received());
         shell.loop.request.complete(null);
@@ -198,16 +198,16 @@ final class CommandOrderTest {
     @Test
     void slowCommandStartsOnceEarlierCommandsAreAnswered() {
         client.send("inc", "RAFTSNAPSHOT");
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.calls.isEmpty());
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.calls.contains("snapshot"));
     }
 
     @Test
     void transportsReplyKeepsItsPlaceInReplyOrder() {
-        client.session.submit(ServerFixture.command("inc"));
+        client.session.submit(CommandProcessingFixture.command("inc"));
         client.session.reply(reply -> reply.simple("QUEUED"));
         client.session.flush();
         assertEquals("", client.received());
@@ -228,9 +228,9 @@ final class CommandOrderTest {
         for (int i = 0; i < 10; i++) {
             shell.commit("inc");
         }
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(List.of("applied 10"), shell.loop.calls);
-        assertEquals(1, shell.stage.wakeUps);
+        assertEquals(1, shell.manualThread.wakeUps);
     }
 
     @Test
@@ -246,7 +246,7 @@ final class CommandOrderTest {
     @Test
     void leaseReadIsResubmittedIfLeaseExpiredMeanwhile() {
         client.read(Consistency.MEDIUM, "get");
-        QueuedOperation read = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
         shell.loop.leaseValid = false;
         shell.machines.readReady(List.of(read), 0, 3);
         assertEquals("", client.received());
@@ -266,10 +266,10 @@ final class CommandOrderTest {
 
     @Test
     void laterCommandsWaitForResubmittedLeaseRead() {
-        client.session.submit(ServerFixture.command("get"), ReadOptions.at(Consistency.MEDIUM));
-        client.session.submit(ServerFixture.command("PING"));
+        client.session.submit(CommandProcessingFixture.command("get"), ReadOptions.at(Consistency.MEDIUM));
+        client.session.submit(CommandProcessingFixture.command("PING"));
         client.session.flush();
-        QueuedOperation read = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
         shell.loop.leaseValid = false;
         shell.machines.readReady(List.of(read), 0, 3);
         assertEquals("", client.received());

@@ -14,8 +14,8 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import dev.huck.raft.core.testing.TestConnection;
 import java.io.DataInput;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a prepared command runs on the state machine with the identity and settings of the original client. */
 class CommandPreparerTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private ClientHandler session;
     private final TestConnection connection = new TestConnection(true) {
         @Override
@@ -52,7 +52,7 @@ class CommandPreparerTest {
         private static Command chosen(Command command) {
             String[] words = new String[command.count()];
             Arrays.setAll(words, command::string);
-            return ServerFixture.command(String.join(" ", words));
+            return CommandProcessingFixture.command(String.join(" ", words));
         }
 
         @Override
@@ -92,17 +92,17 @@ class CommandPreparerTest {
 
     @BeforeEach
     void start() throws IOException {
-        shell = new ServerFixture(new MemoryDisk(), PreparingMachine::new);
+        shell = new CommandProcessingFixture(new MemoryDisk(), PreparingMachine::new);
         shell.boot();
         shell.machines.start(0);
-        shell.stage.run();
+        shell.manualThread.run();
         session = new ClientHandler(connection, shell.context, shell.machines);
     }
 
     private String answer(String command) {
-        session.submit(ServerFixture.command(command));
+        session.submit(CommandProcessingFixture.command(command));
         session.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         return connection.received();
     }
 
@@ -119,9 +119,9 @@ class CommandPreparerTest {
     void preparedCommandHasOriginalClientsIdentityAndPermissions() {
         assertEquals("$joe 3 null", answer("run who"));
         assertEquals("$joe 3 null", answer("run run who"));
-        ServerFixture.TestClient owner = shell.connect();
+        CommandProcessingFixture.TestClient owner = shell.connect();
         owner.send("ACL SETUSER app on nopass +run +who");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commitAll();
         assertEquals("+OK", owner.received());
         assertNull(session.login("app", new byte[0]));
@@ -144,7 +144,7 @@ class CommandPreparerTest {
         session.setReadOptions(ReadOptions.at(Consistency.LOW).minIndex(1));
         assertEquals("", answer("run get"));
         shell.commit("raft publish news a");
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals("+OK", connection.received());
     }
 

@@ -2,8 +2,8 @@ package dev.huck.raft.core.server.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import org.junit.jupiter.api.Test;
 
 /** Tests commands that the state machine replaces with other commands, directly or through a preparation. */

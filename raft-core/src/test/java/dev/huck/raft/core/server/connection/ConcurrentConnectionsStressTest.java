@@ -10,9 +10,9 @@ import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.platform.jvm.JvmEventThread;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import dev.huck.raft.core.testing.TestConnection;
 import dev.huck.raft.core.testing.TextReplySink;
 import java.io.DataInput;
@@ -100,10 +100,10 @@ final class ConcurrentConnectionsStressTest {
     @Test
     void everyConnectionGetsCorrectRepliesInOrderUnderConcurrency() throws Exception {
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        JvmEventThread machineStage = new JvmEventThread("machine", e -> failure.compareAndSet(null, e));
-        ConcurrentLinkedQueue<List<QueuedOperation>> submitted = new ConcurrentLinkedQueue<>();
-        ServerFixture shell =
-                new ServerFixture(new MemoryDisk(), CounterPerClientMachine::new, machineStage, submitted::add);
+        JvmEventThread machineThread = new JvmEventThread("machine", e -> failure.compareAndSet(null, e));
+        ConcurrentLinkedQueue<List<QueuedClientCommand>> submitted = new ConcurrentLinkedQueue<>();
+        CommandProcessingFixture shell = new CommandProcessingFixture(
+                new MemoryDisk(), CounterPerClientMachine::new, machineThread, submitted::add);
         AtomicBoolean done = new AtomicBoolean();
         Thread core = new Thread(() -> runFakeCore(shell, submitted, done));
         core.start();
@@ -119,7 +119,7 @@ final class ConcurrentConnectionsStressTest {
         }
         done.set(true);
         core.join();
-        machineStage.close();
+        machineThread.close();
         assertEquals(null, failure.get());
         for (PipeliningClient client : clients) {
             client.check();
@@ -128,19 +128,21 @@ final class ConcurrentConnectionsStressTest {
 
     /** Acts as the consensus core: rejects, commits and confirms operations in random portions, in log order. */
     private static void runFakeCore(
-            ServerFixture shell, ConcurrentLinkedQueue<List<QueuedOperation>> submitted, AtomicBoolean done) {
+            CommandProcessingFixture shell,
+            ConcurrentLinkedQueue<List<QueuedClientCommand>> submitted,
+            AtomicBoolean done) {
         Random random = new Random(99);
-        List<QueuedOperation> writes = new ArrayList<>();
-        List<QueuedOperation> reads = new ArrayList<>();
+        List<QueuedClientCommand> writes = new ArrayList<>();
+        List<QueuedClientCommand> reads = new ArrayList<>();
         while (!done.get()) {
-            List<QueuedOperation> batch = submitted.poll();
+            List<QueuedClientCommand> batch = submitted.poll();
             if (batch == null) {
                 Thread.onSpinWait();
             }
             if (batch != null) {
                 boolean reject = random.nextInt(20) == 0;
-                for (QueuedOperation operation : batch) {
-                    if (operation.kind == QueuedOperation.OperationType.READ) {
+                for (QueuedClientCommand operation : batch) {
+                    if (operation.kind == QueuedClientCommand.OperationType.READ) {
                         reads.add(operation);
                     } else if (reject) {
                         shell.machines.fail(List.of(operation), "BUSY later");
@@ -150,7 +152,7 @@ final class ConcurrentConnectionsStressTest {
                 }
             }
             if (!writes.isEmpty() && (batch == null || random.nextInt(4) == 0)) {
-                shell.commit(writes.toArray(new QueuedOperation[0]));
+                shell.commit(writes.toArray(new QueuedClientCommand[0]));
                 writes.clear();
             }
             if (!reads.isEmpty() && (batch == null || random.nextInt(4) == 0)) {
@@ -163,7 +165,7 @@ final class ConcurrentConnectionsStressTest {
     /** A client that sends pipelines of random length on its own thread. */
     private static final class PipeliningClient {
         final Thread thread = new Thread(this::send);
-        private final ServerFixture shell;
+        private final CommandProcessingFixture shell;
         private final String name;
         private final Random random;
         private final List<String> sent = new ArrayList<>();
@@ -185,7 +187,7 @@ final class ConcurrentConnectionsStressTest {
             }
         };
 
-        PipeliningClient(ServerFixture shell, String name, Random random) {
+        PipeliningClient(CommandProcessingFixture shell, String name, Random random) {
             this.shell = shell;
             this.name = name;
             this.random = random;

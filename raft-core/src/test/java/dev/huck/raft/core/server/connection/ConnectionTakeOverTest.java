@@ -14,8 +14,8 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import dev.huck.raft.core.testing.TestConnection;
 import java.io.DataInput;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionTakeOverTest {
     private final TakeOverConnection connection = new TakeOverConnection();
     private ClientHandler session;
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
 
     /** A state machine that takes over the connection for every command except {@code inc}. */
     private static final class TakeOverMachine implements Machine {
@@ -70,14 +70,14 @@ class ConnectionTakeOverTest {
 
     @BeforeEach
     void start() throws IOException {
-        shell = new ServerFixture(new MemoryDisk(), TakeOverMachine::new);
+        shell = new CommandProcessingFixture(new MemoryDisk(), TakeOverMachine::new);
         shell.boot();
         session = new ClientHandler(connection, shell.context, shell.machines);
     }
 
     private void send(String... commands) {
         for (String command : commands) {
-            session.submit(ServerFixture.command(command));
+            session.submit(CommandProcessingFixture.command(command));
         }
     }
 
@@ -92,10 +92,10 @@ class ConnectionTakeOverTest {
         send("take");
         assertFalse(connection.reading, "the following bytes belong to the other protocol");
         session.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         assertFalse(connection.isTaken);
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(":1 ".repeat(ConnectionBackpressure.MAX_OPERATIONS).strip(), connection.received());
         assertTrue(connection.isTaken);
         assertFalse(connection.reading);
@@ -106,26 +106,27 @@ class ConnectionTakeOverTest {
         connection.canBeTaken = false;
         send("take");
         session.flush();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals("-ERR 'take' needs a connection to the node's port", connection.received());
         assertTrue(connection.reading);
     }
 
     @Test
     void newProtocolHandlerActsAsConnectionsUser() {
-        ServerFixture.TestClient owner = shell.connect().send("ACL SETUSER app on nopass +@all ~* -acl|list");
-        shell.stage.run();
+        CommandProcessingFixture.TestClient owner =
+                shell.connect().send("ACL SETUSER app on nopass +@all ~* -acl|list");
+        shell.manualThread.run();
         shell.commitAll();
         assertEquals("+OK", owner.received());
         assertNull(session.login("app", new byte[0]));
         send("take");
         session.flush();
-        shell.stage.run();
+        shell.manualThread.run();
 
         Client client = connection.client.get();
         CompletableFuture<Result> name = client.send("acl", "whoami").toCompletableFuture();
         CompletableFuture<Result> list = client.send("acl", "list").toCompletableFuture();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals("app", name.getNow(null).asString());
         assertTrue(list.getNow(null).toString().contains("NOPERM"), list::toString);
     }

@@ -15,9 +15,9 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,26 +28,26 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the in-process client behaves like a network connection. */
 final class LocalClientTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private Client client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = new LocalClient(shell.context, shell.machines);
     }
 
     private CompletableFuture<Result> send(String line) {
-        return client.send(ServerFixture.command(line)).toCompletableFuture();
+        return client.send(CommandProcessingFixture.command(line)).toCompletableFuture();
     }
 
     @Test
     void writeIsAnsweredWhenItIsApplied() {
         CompletableFuture<Result> answer = send("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         assertFalse(answer.isDone());
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(1, answer.join().asLong());
     }
 
@@ -62,7 +62,7 @@ final class LocalClientTest {
         CompletableFuture<Result> second = send("ping");
         CompletableFuture<Result> third = send("refuse");
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(new Result.Int(1), first.join());
         assertEquals(new Result.Simple("PONG"), second.join());
         assertEquals(new Result.Error("ERR refused"), third.join());
@@ -72,7 +72,7 @@ final class LocalClientTest {
     void perCallConsistencyOverridesNodeDefault() {
         CompletableFuture<Result> answer =
                 client.send(Consistency.LOW, Command.of("get")).toCompletableFuture();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(0, answer.join().asLong());
         assertTrue(shell.loop.submitted.isEmpty());
     }
@@ -83,9 +83,9 @@ final class LocalClientTest {
         send("ping").thenAccept(pong -> send("echo again").thenAccept(seen::add));
         send("inc").thenAccept(one -> send("inc").thenAccept(seen::add));
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(
                 List.of("again", "2"), seen.stream().map(LocalClientTest::text).toList());
     }
@@ -109,7 +109,7 @@ final class LocalClientTest {
         assertTrue(((Result.Error) answer.join()).message().startsWith("UNKNOWN "));
         assertTrue(((Result.Error) send("inc").join()).message().startsWith("CLUSTERDOWN the client"));
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(1, shell.machines.appliedIndex());
     }
 
@@ -118,7 +118,7 @@ final class LocalClientTest {
         CompletableFuture<Result> answer = send("inc");
         boolean[] ended = new boolean[1];
         shell.machines.close(() -> ended[0] = true);
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(answer.isDone());
         assertTrue(ended[0]);
         assertTrue(send("inc").join().isError());
@@ -131,21 +131,21 @@ final class LocalClientTest {
         CompletableFuture<Result> read = send("get");
         CompletableFuture<Result> stale =
                 client.send(Consistency.LOW, Command.of("get")).toCompletableFuture();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty());
         assertFalse(write.isDone());
 
         shell.loop.leaderPatience = 0;
         CompletableFuture<Result> later = send("inc");
         assertTrue(shell.loop.submitted.isEmpty(), "a later command has overtaken those that waited");
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         assertEquals(
                 List.of("inc", "get", "inc"),
                 shell.loop.submitted.stream()
                         .map(operation -> operation.command.name())
                         .toList());
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(1, write.join().asLong());
         assertEquals(1, read.join().asLong());
         assertEquals(1, stale.join().asLong());
@@ -156,9 +156,9 @@ final class LocalClientTest {
     void commandIsSubmittedWithoutLeaderAfterTimeout() {
         shell.loop.leaderPatience = 2_400_000_000L;
         send("inc");
-        shell.stage.advanceTime(2_300_000_000L);
+        shell.manualThread.advanceTime(2_300_000_000L);
         assertTrue(shell.loop.submitted.isEmpty());
-        shell.stage.advanceTime(200_000_000L);
+        shell.manualThread.advanceTime(200_000_000L);
         assertEquals(1, shell.loop.submitted.size(), "the core refuses it, and says why");
     }
 
@@ -166,32 +166,32 @@ final class LocalClientTest {
     void commandWaitingForLeaderFailsAsNotExecutedWhenNodeStops() {
         shell.loop.leaderPatience = 2_400_000_000L;
         CompletableFuture<Result> write = send("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.close(() -> {});
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(new Result.Error("CLUSTERDOWN the node is stopping; nothing was done"), write.join());
     }
 
     @Test
     void machineErrorCountsAsAnsweredWhateverItsText() throws IOException {
-        shell = new ServerFixture(new MemoryDisk(), BusyErrorMachine::new);
+        shell = new CommandProcessingFixture(new MemoryDisk(), BusyErrorMachine::new);
         client = new LocalClient(shell.context, shell.machines);
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
         // The error is raised in routing, in a write and in a read, both at the head of the queue and behind it.
         for (String line : List.of("routed", "write", "read", "write", "table", "raft session do 1 1 1 write")) {
-            answers.add(client.ask(ServerFixture.command(line)).toCompletableFuture());
+            answers.add(client.ask(CommandProcessingFixture.command(line)).toCompletableFuture());
         }
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         for (CompletableFuture<Answer> answer : answers.subList(0, 5)) {
             assertEquals(new Answer(new Result.Error("BUSY account"), Answer.Outcome.ANSWERED), answer.join());
         }
         assertEquals(Answer.Outcome.REFUSED, answers.get(5).join().outcome(), "there is no such session");
 
         CompletableFuture<Answer> refused = client.ask(Command.of("write")).toCompletableFuture();
-        List<QueuedOperation> submitted = shell.loop.submitted;
+        List<QueuedClientCommand> submitted = shell.loop.submitted;
         shell.machines.fail(List.of(submitted.get(submitted.size() - 1)), "BUSY account");
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(new Answer(new Result.Error("BUSY account"), Answer.Outcome.REFUSED), refused.join());
     }
 
@@ -202,7 +202,7 @@ final class LocalClientTest {
         CompletableFuture<Long> atTheReply =
                 client.ask(Command.of("inc")).toCompletableFuture().thenApply(answer -> shell.machines.appliedIndex());
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(atTheReply.getNow(before) > before);
     }
 
@@ -239,7 +239,7 @@ final class LocalClientTest {
         CompletableFuture<Result> refused = send("inc");
         assertTrue(((Result.Error) refused.join()).message().startsWith("BUSY "));
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         assertFalse(send("inc").isDone());
     }
 }

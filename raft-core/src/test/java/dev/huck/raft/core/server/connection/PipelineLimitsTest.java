@@ -9,9 +9,9 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the limits on the commands and replies that one connection can make a node hold. */
 final class PipelineLimitsTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -38,10 +38,11 @@ final class PipelineLimitsTest {
     }
 
     private void commit(int count) {
-        QueuedOperation[] operations = shell.loop.submitted.subList(0, count).toArray(new QueuedOperation[0]);
+        QueuedClientCommand[] operations =
+                shell.loop.submitted.subList(0, count).toArray(new QueuedClientCommand[0]);
         shell.loop.submitted.subList(0, count).clear();
         shell.commit(operations);
-        shell.stage.run();
+        shell.manualThread.run();
     }
 
     @Test
@@ -75,7 +76,7 @@ final class PipelineLimitsTest {
 
     @Test
     void sessionReplyTooLongToStoreIsSentOnceAndNodesStayEqual() throws IOException {
-        ServerFixture other = new ServerFixture();
+        CommandProcessingFixture other = new CommandProcessingFixture();
         for (String command : List.of("RAFT SESSION OPEN", "RAFT SESSION DO 1000 1 1 swap")) {
             client.send(command);
             other.machines.apply(List.of(shell.commitAll()), Collections.singletonList(null));
@@ -84,7 +85,7 @@ final class PipelineLimitsTest {
         client.send("RAFT SESSION DO 1000 1 1 swap");
         shell.commitAll();
         assertTrue(client.received().startsWith("-NOREPLY number 1"));
-        other.stage.run();
+        other.manualThread.run();
         List<Object> here = new ArrayList<>();
         List<Object> there = new ArrayList<>();
         shell.machines.reportSessionStats((name, figure) -> here.add(figure));
@@ -108,9 +109,9 @@ final class PipelineLimitsTest {
             client.send("large");
         }
         client.send("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commitAll();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.loop.request.complete(null);
         String received = client.received();
         assertTrue(received.startsWith("+OK $"));

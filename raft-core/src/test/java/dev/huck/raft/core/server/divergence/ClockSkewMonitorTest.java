@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.message.DigestMessage;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 class ClockSkewMonitorTest {
     private final Logger log = (Logger) LoggerFactory.getLogger(ClockSkewMonitor.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final ClockSkewMonitor watch = new ClockSkewMonitor(new DigestChannel() {
+    private final ClockSkewMonitor watch = new ClockSkewMonitor(new StateDigestChannel() {
         @Override
         public long self() {
             return 1;

@@ -12,7 +12,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class DivergenceDetectorTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final ManualEventThread stage = new ManualEventThread();
+    private final ManualEventThread machineThread = new ManualEventThread();
     private final TreeMap<String, SimulatedNode> nodes = new TreeMap<>();
     /** The ids of all digest requests that were sent. */
     private final Set<Long> calls = new TreeSet<>();
@@ -62,19 +62,20 @@ class DivergenceDetectorTest {
             this.store = store;
             PeerMessenger peers = new PeerMessenger(
                     store,
-                    new Incarnation(1, store),
+                    new DataDirectoryIncarnation(1, store),
                     address(store),
                     new TestTransport(this::send),
                     1,
                     new NodeMetrics());
             peers.setConfiguration(configuration);
             state.configured(configuration);
-            agreement = new DivergenceDetector(peers, stage, stage::execute, state, () -> wall, findings::add);
+            agreement = new DivergenceDetector(
+                    peers, machineThread, machineThread::execute, state, () -> wall, findings::add);
             agreement.start();
         }
 
         private void send(String address, byte[] frame) {
-            stage.execute(() -> nodes.get(address).receive(frame));
+            machineThread.execute(() -> nodes.get(address).receive(frame));
         }
 
         private void receive(byte[] frame) {
@@ -143,7 +144,7 @@ class DivergenceDetectorTest {
 
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            stage.advanceTime(SECOND);
+            machineThread.advanceTime(SECOND);
         }
     }
 
@@ -341,7 +342,7 @@ class DivergenceDetectorTest {
             for (SimulatedNode node : all.subList(0, 4)) {
                 node.apply(applied, node.store == 2 ? 190_000 : 0);
             }
-            stage.advanceTime(SECOND / 10);
+            machineThread.advanceTime(SECOND / 10);
         }
         for (SimulatedNode node : all.subList(0, 4)) {
             assertEquals(1, node.findings.size());
@@ -358,7 +359,7 @@ class DivergenceDetectorTest {
             node.apply(1_000, node.store == 3 ? 700 : 0);
             node.appliedAtQuestion = StateDigest.MAX_KEPT_DIGESTS / 8;
         }
-        stage.advanceTime(SECOND);
+        machineThread.advanceTime(SECOND);
         assertEquals(3, all.get(0).findings.get(0).outlier());
         assertFalse(all.get(0).findings.get(0).exact());
     }

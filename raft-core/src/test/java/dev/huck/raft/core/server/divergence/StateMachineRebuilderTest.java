@@ -3,7 +3,7 @@ package dev.huck.raft.core.server.divergence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
-import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,26 +16,26 @@ final class StateMachineRebuilderTest {
     private static final long BACK_OFF = TimeUnit.SECONDS.toNanos(1);
 
     /** Returns a node that has applied some entries and has captured a snapshot that is not written yet. */
-    private static ServerFixture capturing(int entries) throws IOException {
-        ServerFixture shell = new ServerFixture();
+    private static CommandProcessingFixture capturing(int entries) throws IOException {
+        CommandProcessingFixture shell = new CommandProcessingFixture();
         for (int i = 0; i < entries; i++) {
             shell.commit("inc");
         }
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         return shell;
     }
 
-    private static void receiveSnapshot(ServerFixture shell, int entries) throws IOException {
-        ServerFixture leader = capturing(entries);
+    private static void receiveSnapshot(CommandProcessingFixture shell, int entries) throws IOException {
+        CommandProcessingFixture leader = capturing(entries);
         leader.files.run();
         SnapshotInfo sent = leader.snapshots.newest();
         byte[] bytes = leader.snapshots.read(sent, 0, (int) sent.length());
         shell.snapshots.receive(sent.position(), sent.length(), 0, bytes);
     }
 
-    private static void assertRebuiltFrom(long index, ServerFixture shell) {
-        shell.stage.advanceTime(BACK_OFF);
+    private static void assertRebuiltFrom(long index, CommandProcessingFixture shell) {
+        shell.manualThread.advanceTime(BACK_OFF);
         assertEquals(
                 List.of(index),
                 shell.snapshots.all().stream()
@@ -46,19 +46,19 @@ final class StateMachineRebuilderTest {
 
     @Test
     void snapshotReceivedBeforeDivergenceIsHandledIsKept() throws IOException {
-        ServerFixture shell = capturing(2);
+        CommandProcessingFixture shell = capturing(2);
         shell.files.run();
         shell.machines.onLocalDivergence(1, 0, false);
         receiveSnapshot(shell, 5);
-        shell.stage.run();
+        shell.manualThread.run();
         assertRebuiltFrom(5, shell);
     }
 
     @Test
     void rebuildKeepsReceivedSnapshotButDiscardsOwnSnapshotInProgress() throws IOException {
-        ServerFixture shell = capturing(2);
+        CommandProcessingFixture shell = capturing(2);
         shell.machines.onLocalDivergence(1, 0, false);
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
         receiveSnapshot(shell, 5);
         assertRebuiltFrom(5, shell);

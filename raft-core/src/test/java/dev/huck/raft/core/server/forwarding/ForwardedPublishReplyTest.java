@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.engine.reply.ReplyCodec;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
  * subscribers.
  */
 class ForwardedPublishReplyTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient publisher;
-    private QueuedOperation publish;
+    private QueuedClientCommand publish;
 
     @BeforeEach
     void leaderReplies() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         shell.boot();
         shell.loop.forwards = true;
         shell.configure(3);
         shell.connect().send("subscribe news");
         publisher = shell.connect().send("publish news a", "ping");
-        shell.stage.run();
+        shell.manualThread.run();
         publish = shell.loop.take();
         ReplyCodec reply = new ReplyCodec();
         reply.integer(7);
@@ -41,13 +41,13 @@ class ForwardedPublishReplyTest {
         assertTrue(shell.loop.calls.contains("refresh"), "the follower requests the commit index");
         shell.commitForwarded(publish);
         assertEquals(":1 +PONG", publisher.received());
-        shell.stage.advanceTime(2_000_000_000L);
+        shell.manualThread.advanceTime(2_000_000_000L);
         assertEquals("", publisher.received());
     }
 
     @Test
     void laggingFollowerSendsLeadersReply() {
-        shell.stage.advanceTime(2_000_000_000L);
+        shell.manualThread.advanceTime(2_000_000_000L);
         assertEquals(":7 +PONG", publisher.received());
     }
 

@@ -10,9 +10,9 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 final class ForwardedWriteTrackerTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final TestClient client;
 
     ForwardedWriteTrackerTest() throws IOException {
-        shell = new ServerFixture(Options.builder()
+        shell = new CommandProcessingFixture(Options.builder()
                 .forward(true)
                 .requestTimeout(Duration.ofSeconds(10))
                 .build());
@@ -35,18 +35,18 @@ final class ForwardedWriteTrackerTest {
         client = shell.connect();
     }
 
-    private QueuedOperation nextForwarded() {
-        shell.stage.run();
+    private QueuedClientCommand nextForwarded() {
+        shell.manualThread.run();
         return shell.loop.take();
     }
 
     /** Simulates the loss of the link to the leader, with these operations unanswered. */
-    private void loseLeader(QueuedOperation... operations) {
-        List.of(operations).forEach(QueuedOperation::willReturn);
+    private void loseLeader(QueuedClientCommand... operations) {
+        List.of(operations).forEach(QueuedClientCommand::willReturn);
         shell.machines.resolveFromLog(List.of(operations), shell.term);
     }
 
-    private void leaderReplies(QueuedOperation operation, long value) {
+    private void leaderReplies(QueuedClientCommand operation, long value) {
         ReplyCodec reply = new ReplyCodec();
         reply.integer(value);
         shell.machines.relayReply(operation, 9, reply.take().get(0));
@@ -55,7 +55,7 @@ final class ForwardedWriteTrackerTest {
     @Test
     void writeIsAnsweredOnceWhetherLogOrLeaderReplyComesFirst() {
         client.send("add 5");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         shell.commitForwarded(write);
         assertEquals(":5", client.received());
         leaderReplies(write, 5);
@@ -63,7 +63,7 @@ final class ForwardedWriteTrackerTest {
         shell.beginTerm();
         assertEquals("", client.received());
         client.send("inc");
-        QueuedOperation next = nextForwarded();
+        QueuedClientCommand next = nextForwarded();
         leaderReplies(next, 6);
         shell.commitForwarded(next);
         assertEquals(":6", client.received());
@@ -73,14 +73,14 @@ final class ForwardedWriteTrackerTest {
     @Test
     void committedWriteIsAnsweredFromLogAndUncommittedWriteIsResent() {
         client.send("inc", "add 5");
-        QueuedOperation first = nextForwarded();
-        QueuedOperation second = nextForwarded();
+        QueuedClientCommand first = nextForwarded();
+        QueuedClientCommand second = nextForwarded();
         loseLeader(first, second);
         assertEquals("", client.received());
         shell.commitForwarded(first);
         shell.beginTerm();
         assertEquals(":1", client.received());
-        QueuedOperation again = nextForwarded();
+        QueuedClientCommand again = nextForwarded();
         assertEquals(second, again, "it is in no log");
         shell.commitForwarded(again);
         assertEquals(":6", client.received());
@@ -90,11 +90,11 @@ final class ForwardedWriteTrackerTest {
     @Test
     void nothingIsResentBeforeEntryOfLaterTermIsApplied() {
         client.send("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         loseLeader(write);
         shell.commit("inc"); // This entry belongs to the same term.
         client.send("add 5");
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty(), "neither the write, nor what comes after it");
         shell.beginTerm();
         assertEquals(write, nextForwarded());
@@ -105,13 +105,13 @@ final class ForwardedWriteTrackerTest {
     @Test
     void unsentCommandFollowsResentCommand() {
         client.send("inc");
-        QueuedOperation sent = nextForwarded();
+        QueuedClientCommand sent = nextForwarded();
         client.send("add 5");
-        QueuedOperation never = nextForwarded();
+        QueuedClientCommand never = nextForwarded();
         loseLeader(sent);
         never.willReturn();
         shell.machines.returnRequests(List.of(never));
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty());
         shell.beginTerm();
         assertEquals(sent, nextForwarded());
@@ -123,9 +123,9 @@ final class ForwardedWriteTrackerTest {
         client.send("inc");
         client.read(Consistency.MEDIUM, "get");
         client.send("add 5");
-        QueuedOperation first = nextForwarded();
-        QueuedOperation read = nextForwarded();
-        QueuedOperation last = nextForwarded();
+        QueuedClientCommand first = nextForwarded();
+        QueuedClientCommand read = nextForwarded();
+        QueuedClientCommand last = nextForwarded();
         loseLeader(first, read, last);
         shell.commitForwarded(first, last);
         shell.beginTerm();
@@ -136,9 +136,9 @@ final class ForwardedWriteTrackerTest {
     void readDoesNotSeeLaterWriteThatLeaderHasAnswered() {
         client.read(Consistency.MEDIUM, "get");
         client.send("inc", "add 5");
-        QueuedOperation read = nextForwarded();
-        QueuedOperation first = nextForwarded();
-        QueuedOperation second = nextForwarded();
+        QueuedClientCommand read = nextForwarded();
+        QueuedClientCommand first = nextForwarded();
+        QueuedClientCommand second = nextForwarded();
         leaderReplies(first, 1);
         shell.commitForwarded(first, second);
         assertEquals("", client.received(), "its answer is still on the way");
@@ -151,10 +151,10 @@ final class ForwardedWriteTrackerTest {
         client.read(Consistency.MEDIUM, "get");
         client.read(Consistency.MEDIUM, "get");
         client.send("inc");
-        QueuedOperation read = nextForwarded();
+        QueuedClientCommand read = nextForwarded();
         leaderReplies(nextForwarded(), 0);
         shell.commit("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         shell.commitForwarded(write);
         assertEquals("", client.received());
         loseLeader(read, write);
@@ -169,8 +169,8 @@ final class ForwardedWriteTrackerTest {
         shell.configure(2);
         client.read(Consistency.MEDIUM, "get");
         client.send("inc");
-        QueuedOperation read = nextForwarded();
-        QueuedOperation unmarked = nextForwarded();
+        QueuedClientCommand read = nextForwarded();
+        QueuedClientCommand unmarked = nextForwarded();
         shell.configure(3);
         client.send("add 5");
         shell.commit("inc");
@@ -184,8 +184,8 @@ final class ForwardedWriteTrackerTest {
     @Test
     void writeIsNotResentAfterLeaderAnsweredLaterWrite() {
         client.send("inc", "add 5");
-        QueuedOperation refused = nextForwarded();
-        QueuedOperation done = nextForwarded();
+        QueuedClientCommand refused = nextForwarded();
+        QueuedClientCommand done = nextForwarded();
         leaderReplies(done, 5);
         loseLeader(refused);
         shell.beginTerm();
@@ -198,8 +198,8 @@ final class ForwardedWriteTrackerTest {
     @Test
     void writeIsNotResentAfterLaterWriteAppearedInLog() {
         client.send("inc", "add 5");
-        QueuedOperation refused = nextForwarded();
-        QueuedOperation done = nextForwarded();
+        QueuedClientCommand refused = nextForwarded();
+        QueuedClientCommand done = nextForwarded();
         loseLeader(done);
         shell.commitForwarded(done);
         assertEquals("", client.received());
@@ -213,16 +213,16 @@ final class ForwardedWriteTrackerTest {
 
     @Test
     void writeOutcomeIsUnknownAfterSnapshotIsInstalled() throws IOException {
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
-        shell.stage.run();
+        shell.manualThread.run();
         client.send("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         loseLeader(write);
         shell.machines.restore(new LogPosition(shell.machines.appliedIndex() + 1, shell.term + 1));
-        shell.stage.run();
+        shell.manualThread.run();
         shell.beginTerm();
         String received = client.received();
         assertTrue(received.startsWith("-UNKNOWN "), received);
@@ -231,13 +231,13 @@ final class ForwardedWriteTrackerTest {
     @Test
     void unansweredWriteFailsWithUnknownAfterRequestTimeout() {
         client.send("inc");
-        QueuedOperation write = nextForwarded();
-        shell.stage.advanceTime(4 * SECOND);
+        QueuedClientCommand write = nextForwarded();
+        shell.manualThread.advanceTime(4 * SECOND);
         loseLeader(write);
         assertEquals("", client.received());
-        shell.stage.advanceTime(5 * SECOND);
+        shell.manualThread.advanceTime(5 * SECOND);
         assertEquals("", client.received());
-        shell.stage.advanceTime(6 * SECOND);
+        shell.manualThread.advanceTime(6 * SECOND);
         String received = client.received();
         assertTrue(received.startsWith("-UNKNOWN "), received);
         shell.commit("inc");
@@ -250,7 +250,7 @@ final class ForwardedWriteTrackerTest {
     @Test
     void writesGetOriginOnlyIfAllMembersSupportOrigins() {
         client.send("inc");
-        QueuedOperation marked = nextForwarded();
+        QueuedClientCommand marked = nextForwarded();
         assertNotNull(marked.origin());
         client.send("inc");
         assertNotEquals(marked.origin(), nextForwarded().origin());

@@ -14,9 +14,9 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.server.connection.LocalClient;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,23 +28,23 @@ import org.junit.jupiter.api.Test;
 final class ForwardingFollowerTest {
     private static final ReadOptions LOW = ReadOptions.at(Consistency.LOW);
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final TestClient client;
 
     ForwardingFollowerTest() throws IOException {
-        shell = new ServerFixture(Options.builder().forward(true).build());
+        shell = new CommandProcessingFixture(Options.builder().forward(true).build());
         shell.loop.forwards = true;
         client = shell.connect();
     }
 
-    private QueuedOperation nextForwarded() {
-        shell.stage.run();
-        QueuedOperation next = shell.loop.take();
+    private QueuedClientCommand nextForwarded() {
+        shell.manualThread.run();
+        QueuedClientCommand next = shell.loop.take();
         assertTrue(next.forward);
         return next;
     }
 
-    private void leaderReplies(QueuedOperation operation, long index, long value) {
+    private void leaderReplies(QueuedClientCommand operation, long index, long value) {
         ReplyCodec reply = new ReplyCodec();
         reply.integer(value);
         shell.machines.relayReply(operation, index, reply.take().get(0));
@@ -54,19 +54,19 @@ final class ForwardingFollowerTest {
     void halfClosedClientIsDisconnectedWhenItsCommandBlocksAtLeader() {
         client.send("inc");
         client.session.inputEnded();
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         assertFalse(client.connection.closed);
         shell.machines.relayReply(write, 0, new byte[0]);
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(client.connection.closed);
     }
 
     @Test
     void leaderIsNotifiedAtOnceWhenBlockedClientDisconnects() {
         client.send("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         shell.machines.relayReply(write, 0, new byte[0]);
-        shell.stage.run();
+        shell.manualThread.run();
         client.session.closed();
         assertEquals(List.of("abandoned " + write.command), shell.loop.calls, "before others can push anything");
     }
@@ -74,21 +74,21 @@ final class ForwardingFollowerTest {
     @Test
     void commandIsForwardedOnceAndAnsweredOnce() {
         client.send("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         assertTrue(shell.loop.submitted.isEmpty());
         leaderReplies(write, 1, 41);
         leaderReplies(write, 1, 42); // A duplicate of the reply frame.
         assertEquals(":41", client.received());
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty());
     }
 
     @Test
     void repliesKeepCommandOrderWhateverTheirArrivalOrder() {
         client.send("inc", "inc", "PING", "inc");
-        QueuedOperation first = nextForwarded();
-        QueuedOperation second = nextForwarded();
-        QueuedOperation third = nextForwarded();
+        QueuedClientCommand first = nextForwarded();
+        QueuedClientCommand second = nextForwarded();
+        QueuedClientCommand third = nextForwarded();
         leaderReplies(third, 3, 3);
         leaderReplies(second, 2, 2);
         assertEquals("", client.received());
@@ -112,30 +112,30 @@ final class ForwardingFollowerTest {
     void lowConsistencyReadIsServedLocally() {
         shell.commit("inc");
         client.read(LOW, "get");
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(":1", client.received());
         assertTrue(shell.loop.submitted.isEmpty());
     }
 
     @Test
     void withFollowerReadsNoReadIsForwarded() throws IOException {
-        ServerFixture both = new ServerFixture(
+        CommandProcessingFixture both = new CommandProcessingFixture(
                 Options.builder().forward(true).followerReads(true).build());
         both.loop.forwards = true;
         for (Consistency level : List.of(Consistency.MEDIUM, Consistency.HIGH)) {
             both.connect().read(level, "get");
-            both.stage.run();
+            both.manualThread.run();
             assertFalse(both.loop.take().forward, level.toString());
         }
         both.connect().send("inc");
-        both.stage.run();
+        both.manualThread.run();
         assertTrue(both.loop.take().forward, "writes are still forwarded");
     }
 
     @Test
     void highConsistencyReadIsNotForwarded() {
         client.read(ReadOptions.at(Consistency.HIGH), "get");
-        shell.stage.run();
+        shell.manualThread.run();
         assertFalse(shell.loop.take().forward);
     }
 
@@ -154,22 +154,22 @@ final class ForwardingFollowerTest {
     void writeIsForwardedRightAfterForwardedRead() {
         client.read(ReadOptions.at(Consistency.MEDIUM), "get");
         client.send("inc");
-        assertEquals(QueuedOperation.OperationType.READ, nextForwarded().kind);
-        assertEquals(QueuedOperation.OperationType.WRITE, nextForwarded().kind);
+        assertEquals(QueuedClientCommand.OperationType.READ, nextForwarded().kind);
+        assertEquals(QueuedClientCommand.OperationType.WRITE, nextForwarded().kind);
     }
 
     @Test
     void heldBackCommandsKeepOrderWhenNodeBecomesLeader() {
         client.read(LOW.minIndex(1), "get");
         client.send("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty());
         shell.loop.forwards = false;
         client.send("add 5");
-        shell.stage.run();
+        shell.manualThread.run();
         // On the leader, a write keeps its link to its connection, so it need not wait for the read.
         for (String name : List.of("inc", "add")) {
-            QueuedOperation next = shell.loop.take();
+            QueuedClientCommand next = shell.loop.take();
             assertEquals(name, Objects.requireNonNull(next.command).name());
             assertFalse(next.forward);
         }
@@ -178,7 +178,7 @@ final class ForwardingFollowerTest {
     @Test
     void writeWithUnknownOutcomeIsNotResent() {
         client.send("inc");
-        QueuedOperation write = nextForwarded();
+        QueuedClientCommand write = nextForwarded();
         shell.machines.fail(List.of(write), ReplicationErrors.UNKNOWN);
         String answer = client.received();
         assertTrue(answer.startsWith("-UNKNOWN "), answer);
@@ -207,7 +207,7 @@ final class ForwardingFollowerTest {
             LocalClient local = new LocalClient(shell.context, shell.machines);
             CompletableFuture<Answer> answer = local.ask(Command.of("inc")).toCompletableFuture();
             shell.machines.relayReply(nextForwarded(), 0, each);
-            shell.stage.run();
+            shell.manualThread.run();
             assertEquals(new Result.Error(text), answer.getNow(null).result());
             outcomes.add(answer.getNow(null).outcome());
         }
@@ -232,17 +232,17 @@ final class ForwardingFollowerTest {
         assertTrue(answer.startsWith("-UNKNOWN "), answer);
     }
 
-    private void giveBack(QueuedOperation... operations) {
-        List.of(operations).forEach(QueuedOperation::willReturn);
+    private void giveBack(QueuedClientCommand... operations) {
+        List.of(operations).forEach(QueuedClientCommand::willReturn);
         shell.machines.returnRequests(List.of(operations));
     }
 
     @Test
     void returnedCommandsAreResentInOrder() {
         client.send("inc");
-        QueuedOperation first = nextForwarded();
+        QueuedClientCommand first = nextForwarded();
         client.send("add 5");
-        QueuedOperation second = nextForwarded();
+        QueuedClientCommand second = nextForwarded();
         giveBack(first);
         assertFalse(second.isInOrder(), "it would overtake the first");
         giveBack(second);
@@ -258,7 +258,7 @@ final class ForwardingFollowerTest {
     void commandWaitsUntilLeaderIsKnown() {
         shell.loop.leaderPatience = 3_000_000_000L;
         client.send("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(shell.loop.submitted.isEmpty());
         shell.loop.leaderPatience = 0;
         shell.machines.onLeaderChanged("127.0.0.1:7482");

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,7 @@ class ReplicatedTickTest extends QueueMachineTestBase {
         guest.read(Consistency.LOW, "rung");
         assertEquals("$[]", guest.received(), "a low-consistency read sees the time of the last write");
         guest.send("rung");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.readReady(List.of(shell.loop.take()), shell.machines.appliedIndex(), 0);
         assertEquals("", guest.received());
         assertEquals("$[rung]", received(guest));
@@ -57,9 +57,9 @@ class ReplicatedTickTest extends QueueMachineTestBase {
         shell.loop.forwards = true;
         shell.wall = 9_000;
         guest.send("rung");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.machines.readReady(List.of(shell.loop.take()), shell.machines.appliedIndex(), 0);
         assertEquals("", guest.received());
-        assertEquals(InternalCommands.TICK, shell.loop.take().command);
+        assertEquals(InternalLogCommands.TICK, shell.loop.take().command);
     }
 }

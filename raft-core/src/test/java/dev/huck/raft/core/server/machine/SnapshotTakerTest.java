@@ -13,9 +13,9 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -57,46 +57,46 @@ final class SnapshotTakerTest {
         }
     }
 
-    private ServerFixture shell(Function<ScriptedSnapshotMachine, Snapshot> snapshots) throws IOException {
-        return new ServerFixture(disk, () -> new ScriptedSnapshotMachine(snapshots));
+    private CommandProcessingFixture shell(Function<ScriptedSnapshotMachine, Snapshot> snapshots) throws IOException {
+        return new CommandProcessingFixture(disk, () -> new ScriptedSnapshotMachine(snapshots));
     }
 
-    private static void capture(ServerFixture shell) {
+    private static void capture(CommandProcessingFixture shell) {
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
     }
 
     @Test
     void snapshotHoldsStateAtItsIndexWhileLaterCommandsRun() throws IOException {
-        ServerFixture shell = new ServerFixture(disk);
+        CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc", "inc");
         shell.machines.takeSnapshot();
         shell.commit("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
         assertTrue(shell.loop.calls.contains("saved 1"));
-        ServerFixture next = new ServerFixture(disk);
+        CommandProcessingFixture next = new CommandProcessingFixture(disk);
         assertEquals(new LogPosition(1, 3), next.boot());
         assertEquals(":2", next.connect().read(Consistency.LOW, "get").received());
     }
 
     @Test
     void blockingSnapshotIsWrittenBeforeTheNextCommand() throws IOException {
-        ServerFixture shell = shell(m -> Snapshot.blocking(out -> out.writeLong(m.count)));
+        CommandProcessingFixture shell = shell(m -> Snapshot.blocking(out -> out.writeLong(m.count)));
         shell.commit("inc");
         shell.machines.takeSnapshot();
         shell.commit("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
-        ServerFixture next = shell(m -> Snapshot.disabled());
+        CommandProcessingFixture next = shell(m -> Snapshot.disabled());
         next.machines.boot();
         assertEquals(":1", next.connect().read(Consistency.LOW, "get").received());
     }
 
     @Test
     void disabledSnapshotIsAbandonedWithoutFile() throws IOException {
-        ServerFixture shell = shell(m -> Snapshot.disabled());
+        CommandProcessingFixture shell = shell(m -> Snapshot.disabled());
         shell.commit("inc");
         capture(shell);
         assertTrue(shell.loop.calls.contains("abandoned: disabled"));
@@ -105,13 +105,13 @@ final class SnapshotTakerTest {
 
     @Test
     void failedCaptureIsAbandonedAndMachineKeepsApplying() throws IOException {
-        ServerFixture shell = shell(m -> {
+        CommandProcessingFixture shell = shell(m -> {
             throw new IllegalStateException("can't");
         });
         shell.commit("inc");
         capture(shell);
         shell.commit("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(
                 List.of(
                         "applied 1",
@@ -125,7 +125,7 @@ final class SnapshotTakerTest {
     void captureIsDiscardedOnceWhetherWriteSucceedsOrFails() throws IOException {
         AtomicInteger discarded = new AtomicInteger();
         boolean[] fails = {true};
-        ServerFixture shell = shell(m -> new Snapshot() {
+        CommandProcessingFixture shell = shell(m -> new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 if (fails[0]) {
@@ -151,22 +151,22 @@ final class SnapshotTakerTest {
 
     @Test
     void captureIsNotSavedIfMachineFailsMeanwhile() throws IOException {
-        ServerFixture shell = new ServerFixture(disk);
+        CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc");
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.commit("error"); // This command takes the state machine out of service.
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
         assertNull(shell.snapshots.newest());
     }
 
     @Test
     void unreadableSnapshotFailsStartupAndStaysOnDisk() throws IOException {
-        ServerFixture shell = new ServerFixture(disk);
+        CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc");
         capture(shell);
-        ServerFixture other = new ServerFixture(disk, SnapshotRejectingMachine::new);
+        CommandProcessingFixture other = new CommandProcessingFixture(disk, SnapshotRejectingMachine::new);
         assertThrows(HuckException.StartFailed.class, other.machines::boot);
         assertEquals(1, other.snapshots.all().size());
     }
@@ -189,14 +189,14 @@ final class SnapshotTakerTest {
 
     @Test
     void installedSnapshotReplacesTheState() throws IOException {
-        ServerFixture source = new ServerFixture(disk);
+        CommandProcessingFixture source = new CommandProcessingFixture(disk);
         for (int i = 0; i < 5; i++) {
             source.commit("inc");
         }
         capture(source);
-        ServerFixture follower = new ServerFixture(disk);
+        CommandProcessingFixture follower = new CommandProcessingFixture(disk);
         follower.commit("inc");
-        follower.stage.run();
+        follower.manualThread.run();
         follower.machines.restore(new LogPosition(5, 3));
         assertEquals(":5", follower.connect().read(Consistency.LOW, "get").received());
         assertEquals(5, follower.machines.appliedIndex());
@@ -205,14 +205,14 @@ final class SnapshotTakerTest {
 
     @Test
     void pendingReadIsRejectedIfInstalledSnapshotIncludesLaterWrite() throws IOException {
-        ServerFixture source = new ServerFixture(disk);
+        CommandProcessingFixture source = new CommandProcessingFixture(disk);
         source.commit("inc", "inc");
         capture(source);
-        ServerFixture follower = new ServerFixture(disk);
-        ServerFixture.TestClient client = follower.connect().send("get", "inc");
-        QueuedOperation read = follower.loop.take();
+        CommandProcessingFixture follower = new CommandProcessingFixture(disk);
+        CommandProcessingFixture.TestClient client = follower.connect().send("get", "inc");
+        QueuedClientCommand read = follower.loop.take();
         follower.machines.readReady(List.of(read), 1, 0);
-        follower.stage.run();
+        follower.manualThread.run();
         follower.machines.restore(new LogPosition(1, 3));
         assertEquals(
                 "-CLUSTERDOWN the state may already include a later write; nothing was read, try again",
@@ -221,13 +221,13 @@ final class SnapshotTakerTest {
 
     @Test
     void corruptSnapshotFallsBackToPreviousSnapshot() throws IOException {
-        ServerFixture shell = new ServerFixture(disk);
+        CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc");
         capture(shell);
         shell.commit("inc");
         capture(shell);
         disk.damageLast("snapshots");
-        ServerFixture next = new ServerFixture(disk);
+        CommandProcessingFixture next = new CommandProcessingFixture(disk);
         assertEquals(new LogPosition(1, 3), next.boot());
         assertEquals(":1", next.connect().read(Consistency.LOW, "get").received());
     }
@@ -235,7 +235,7 @@ final class SnapshotTakerTest {
     @Test
     void supplierReturningSameMachineTwiceFailsStartup() throws IOException {
         Machine only = new SnapshotRejectingMachine();
-        ServerFixture shell = new ServerFixture(disk, () -> only);
+        CommandProcessingFixture shell = new CommandProcessingFixture(disk, () -> only);
         HuckException.StartFailed refused = assertThrows(HuckException.StartFailed.class, shell.machines::boot);
         assertTrue(refused.getMessage().contains("the same machine twice"));
     }

@@ -9,9 +9,9 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -25,12 +25,12 @@ final class StateMachineFaultTest {
     private static final String REBUILDING = "-MACHINE this node's state is being rebuilt after a failure at index 2"
             + " (see the log of the node); nothing was done, ask another node or try again later";
 
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
     private TestClient client;
 
     @BeforeEach
     void connect() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         client = shell.connect();
     }
 
@@ -118,7 +118,7 @@ final class StateMachineFaultTest {
         shell.commitAll();
         client.received();
         shell.commit("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(1, shell.machines.appliedIndex());
         assertTrue(shell.loop.calls.get(0).startsWith("failed 2 "), shell.loop.calls.toString());
     }
@@ -153,9 +153,9 @@ final class StateMachineFaultTest {
         shell.commit("inc");
         shell.commit("error");
         shell.commit("inc");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         assertTrue(shell.loop.calls.contains("restarted 0"));
         shell.replayAfter(0);
         assertEquals(":3", count());
@@ -166,11 +166,11 @@ final class StateMachineFaultTest {
     void divergenceTakesMachineOutOfServiceAfterEarlierRebuild() {
         shell.commit("inc");
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         shell.machines.onLocalDivergence(1, 0, true);
-        shell.stage.run();
+        shell.manualThread.run();
         int restarted = shell.loop.calls.indexOf("restarted 0");
         assertTrue(restarted >= 0 && restarted < shell.loop.calls.indexOf("distrusted"), shell.loop.calls.toString());
         assertTrue(count().startsWith("-MACHINE this node's state differs"));
@@ -180,12 +180,12 @@ final class StateMachineFaultTest {
     void machineIsRebuiltFromItsLastSnapshot() {
         shell.commit("inc", "inc");
         shell.machines.takeSnapshot();
-        shell.stage.run();
+        shell.manualThread.run();
         shell.files.run();
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         assertTrue(shell.loop.calls.contains("restarted 1"));
         assertEquals(":2", count());
     }
@@ -193,16 +193,16 @@ final class StateMachineFaultTest {
     @Test
     void failingEntryIsRetriedWithExponentialBackoffAndNeverSkipped() {
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         long pause = 100_000_000L;
         for (int i = 0; i < 10; i++) {
-            shell.stage.advanceTime(pause - 1);
+            shell.manualThread.advanceTime(pause - 1);
             assertFalse(shell.loop.calls.contains("restarted 0"), "too early, attempt " + i);
-            shell.stage.advanceTime(1);
+            shell.manualThread.advanceTime(1);
             assertTrue(shell.loop.calls.contains("restarted 0"), "too late, attempt " + i);
             shell.loop.calls.clear();
             shell.replayAfter(0);
-            shell.stage.run();
+            shell.manualThread.run();
             assertEquals(0, shell.machines.appliedIndex());
             pause = Math.min(2 * pause, 10_000_000_000L);
         }
@@ -211,21 +211,21 @@ final class StateMachineFaultTest {
     @Test
     void backoffResetsOnceFailingEntryIsApplied() {
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         for (int i = 0; i < 3; i++) {
-            shell.stage.advanceTime(10_000_000_000L);
+            shell.manualThread.advanceTime(10_000_000_000L);
             shell.replayAfter(0);
-            shell.stage.run();
+            shell.manualThread.run();
         }
         shell.broken = false;
-        shell.stage.advanceTime(10_000_000_000L);
+        shell.manualThread.advanceTime(10_000_000_000L);
         shell.replayAfter(0);
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = true;
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.loop.calls.clear();
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         assertEquals(List.of("restarted 0", "applied 0"), shell.loop.calls);
     }
 
@@ -233,9 +233,9 @@ final class StateMachineFaultTest {
     void entriesInFlightToFailedMachineAreNotAppliedTwice() {
         shell.commit("inc");
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         shell.commit("inc");
         shell.replayAfter(0);
         shell.replayAfter(0);
@@ -248,9 +248,9 @@ final class StateMachineFaultTest {
         shell.commit("inc");
         assertEquals(":1", client.send("get").received());
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         assertEquals("", client.send("get").received());
         shell.replayAfter(0);
         assertEquals(":2", client.received());
@@ -259,11 +259,11 @@ final class StateMachineFaultTest {
     @Test
     void pendingReadUsesRebuiltMachineInstance() {
         client.send("get");
-        QueuedOperation read = shell.loop.take();
+        QueuedClientCommand read = shell.loop.take();
         shell.commit("error");
-        shell.stage.run();
+        shell.manualThread.run();
         shell.broken = false;
-        shell.stage.advanceTime(100_000_000L);
+        shell.manualThread.advanceTime(100_000_000L);
         shell.machines.readReady(List.of(read), 1, 0);
         shell.replayAfter(0);
         assertEquals(":1", client.received());
@@ -272,10 +272,10 @@ final class StateMachineFaultTest {
     @Test
     void entryOfNewerVersionFailsMachineInsteadOfBeingSkipped() {
         LogEntry newer = new LogEntry(1, 1, new byte[] {99, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0});
-        java.util.ArrayList<QueuedOperation[]> none = new java.util.ArrayList<>();
+        java.util.ArrayList<QueuedClientCommand[]> none = new java.util.ArrayList<>();
         none.add(null);
         shell.machines.apply(List.of(newer), none);
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(0, shell.machines.appliedIndex());
         assertTrue(shell.loop.calls.get(0).startsWith("failed 1 "));
     }
@@ -298,7 +298,7 @@ final class StateMachineFaultTest {
     void undecodableEntryTakesMachineOutOfService() {
         LogEntry unreadable = new LogEntry(1, shell.term, new byte[] {LogEntryCodec.CONFIGURATION});
         shell.machines.apply(List.of(unreadable), Collections.singletonList(null));
-        assertThrows(RuntimeException.class, shell.stage::run);
+        assertThrows(RuntimeException.class, shell.manualThread::run);
         assertTrue(count().startsWith("-MACHINE this node has failed"));
     }
 }

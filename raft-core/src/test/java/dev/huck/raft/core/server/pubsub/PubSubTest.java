@@ -9,9 +9,9 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
-import dev.huck.raft.core.server.queue.QueuedOperation;
-import dev.huck.raft.core.testing.ServerFixture;
-import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,19 +20,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of pub/sub messages to subscribers, and of commands to {@code MONITOR} clients. */
 class PubSubTest {
-    private ServerFixture shell;
+    private CommandProcessingFixture shell;
 
     @BeforeEach
     void start() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         shell.boot();
     }
 
     private String received(TestClient guest) {
-        shell.stage.run();
+        shell.manualThread.run();
         while (!shell.loop.submitted.isEmpty()) {
             shell.commitAll();
-            shell.stage.run();
+            shell.manualThread.run();
         }
         return guest.received();
     }
@@ -94,7 +94,7 @@ class PubSubTest {
         received(shell.connect().send("publish news a"));
         assertEquals("*3 $message $news $a", guest.received());
         shell.machines.onLocalDivergence(1, 0, false);
-        shell.stage.advanceTime(1_000_000_000L);
+        shell.manualThread.advanceTime(1_000_000_000L);
         shell.replayAfter(0);
         assertEquals("", received(guest));
         received(shell.connect().send("publish news b"));
@@ -118,10 +118,10 @@ class PubSubTest {
         Member old =
                 new Member(1, "old", "10.0.0.1:1", Member.VotingStatus.VOTER, new Member.SupportedVersions(1, 2, 1, 1));
         Configuration configuration = new Configuration(1, List.of(old), Configuration.Settings.DEFAULT);
-        List<QueuedOperation[]> none = new ArrayList<>();
+        List<QueuedClientCommand[]> none = new ArrayList<>();
         none.add(null);
         shell.machines.apply(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(1, configuration))), none);
-        shell.stage.run();
+        shell.manualThread.run();
         assertTrue(received(shell.connect().send("publish news a")).startsWith("-ERR messages need all members"));
     }
 
@@ -137,7 +137,7 @@ class PubSubTest {
 
     @Test
     void subscriptionsAreRejectedOnceTheyUseHalfOfMemoryBudget() throws IOException {
-        shell = new ServerFixture(new ClientMemoryBudget(1 << 20));
+        shell = new CommandProcessingFixture(new ClientMemoryBudget(1 << 20));
         shell.boot();
         TestClient greedy = shell.connect();
         String name = "x".repeat(1000);
@@ -155,7 +155,7 @@ class PubSubTest {
         received(greedy.send("unsubscribe " + name + 0, "unsubscribe " + name + 1));
         assertTrue(received(greedy.send("subscribe " + name + taken)).startsWith("*3 $subscribe"));
         greedy.session.closed();
-        shell.stage.run();
+        shell.manualThread.run();
         assertEquals(0, shell.budget.held());
     }
 }

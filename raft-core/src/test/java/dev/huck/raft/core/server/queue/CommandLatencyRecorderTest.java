@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.FaultyCounterMachine;
-import dev.huck.raft.core.testing.ServerFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 class CommandLatencyRecorderTest {
     private static final long LONG = 20_000_000;
 
-    private final ServerFixture shell;
+    private final CommandProcessingFixture shell;
     private final SlowLog log = new SlowLog();
     private final CommandLatencyRecorder times;
 
     CommandLatencyRecorderTest() throws IOException {
-        shell = new ServerFixture();
+        shell = new CommandProcessingFixture();
         times = new CommandLatencyRecorder(
                 new NodeMetrics(),
                 log,
@@ -36,7 +36,7 @@ class CommandLatencyRecorderTest {
 
     private void run(long nanos) {
         times.begin();
-        shell.stage.advanceTime(nanos);
+        shell.manualThread.advanceTime(nanos);
         times.ran(shell.loop.take());
     }
 
@@ -54,7 +54,7 @@ class CommandLatencyRecorderTest {
     void otherWorkOfMachineThreadIsNotCounted() {
         run(1);
         times.pause();
-        shell.stage.advanceTime(LONG);
+        shell.manualThread.advanceTime(LONG);
         run(1);
         assertEquals(0, log.size());
     }

@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.CommittedLog;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.Set;
  * replaces (dissertation §4.1).
  */
 public final class ConfigurationSafetyCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final CommittedLog committed;
     private final List<ConfigurationEntry> known = new ArrayList<>();
 
@@ -26,7 +26,7 @@ public final class ConfigurationSafetyCheck {
 
     private record ConfigurationEntry(long index, long term, Configuration configuration) {}
 
-    public ConfigurationSafetyCheck(ViolationReporter report, CommittedLog committed) {
+    public ConfigurationSafetyCheck(InvariantViolationReporter report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.Map;
  * §6.3).
  */
 public final class ConnectionOrderCheck {
-    private final ViolationReporter report;
-    private final AppliedHistory applied;
+    private final InvariantViolationReporter report;
+    private final StateMachineSafetyCheck applied;
 
-    public ConnectionOrderCheck(ViolationReporter report, AppliedHistory applied) {
+    public ConnectionOrderCheck(InvariantViolationReporter report, StateMachineSafetyCheck applied) {
         this.report = report;
         this.applied = applied;
     }
@@ -26,16 +26,16 @@ public final class ConnectionOrderCheck {
      *
      * @param operations all operations; those of one connection in the order in which they were sent
      */
-    public void check(List<ClientOperation> operations) {
-        Map<Integer, ClientOperation> latest = new HashMap<>();
+    public void check(List<SimClientOperation> operations) {
+        Map<Integer, SimClientOperation> latest = new HashMap<>();
         Map<Integer, Long> written = new HashMap<>();
-        for (ClientOperation operation : operations) {
+        for (SimClientOperation operation : operations) {
             long position = operation.isWrite() ? applied.positionOf(operation.id) : operation.position;
             boolean done = operation.outcome == OperationOutcome.DONE;
             if (position == 0 && !done) {
                 continue;
             }
-            ClientOperation before = latest.get(operation.connection);
+            SimClientOperation before = latest.get(operation.connection);
             long least = before == null ? 0 : operation.isWrite() ? before.position + 1 : before.position;
             if (operation.isWrite()) {
                 // The map includes writes whose outcome the client does not know.

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.internal.Texts;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.Map;
 public final class DeterminismCheck {
     private static final int MAX_SHOWN_CHARS = 120;
 
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final Map<Long, FirstResult> results = new HashMap<>();
     private final Map<Long, FirstState> states = new HashMap<>();
     private long last;
@@ -23,11 +23,11 @@ public final class DeterminismCheck {
 
     private record FirstState(String replica, byte[] bytes) {}
 
-    public DeterminismCheck(ViolationReporter report) {
+    public DeterminismCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 
-    /** Returns the last position at which any replica applied a command, encoded by {@link AppliedHistory#position}. */
+    /** Returns the last position at which any replica applied a command, encoded by {@link StateMachineSafetyCheck#position}. */
     public long last() {
         return last;
     }
@@ -36,7 +36,7 @@ public final class DeterminismCheck {
      * Compares the result of a command on one replica with the first result at that position.
      *
      * @param replica the replica's name
-     * @param position the command's position, encoded by {@link AppliedHistory#position}
+     * @param position the command's position, encoded by {@link StateMachineSafetyCheck#position}
      */
     public void applied(String replica, long position, String command, String result) {
         last = Math.max(last, position);

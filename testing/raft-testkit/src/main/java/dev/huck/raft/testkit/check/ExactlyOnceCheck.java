@@ -1,21 +1,21 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import java.util.List;
 
 /**
  * Checks that the commands of a client session take effect once and in the order of their sequence numbers, however
  * often and to whichever node they are sent (dissertation §6.3). All commands up to the last acknowledged one must have
- * taken effect; of the later commands, only those that the client still retries may have. {@link AppliedHistory}
+ * taken effect; of the later commands, only those that the client still retries may have. {@link StateMachineSafetyCheck}
  * detects a command that takes effect twice, and {@link WriteOutcomeCheck} and {@link ReplyValueCheck} detect a reply to a retry
  * that differs from the first reply.
  */
 public final class ExactlyOnceCheck {
-    private final ViolationReporter report;
-    private final AppliedHistory applied;
+    private final InvariantViolationReporter report;
+    private final StateMachineSafetyCheck applied;
 
-    public ExactlyOnceCheck(ViolationReporter report, AppliedHistory applied) {
+    public ExactlyOnceCheck(InvariantViolationReporter report, StateMachineSafetyCheck applied) {
         this.report = report;
         this.applied = applied;
     }
@@ -25,10 +25,10 @@ public final class ExactlyOnceCheck {
      *
      * @param numbered the session's writes, starting with sequence number 1
      */
-    public void check(List<ClientOperation> numbered) {
-        ClientOperation missing = null;
+    public void check(List<SimClientOperation> numbered) {
+        SimClientOperation missing = null;
         long last = 0;
-        for (ClientOperation operation : numbered) {
+        for (SimClientOperation operation : numbered) {
             long position = applied.positionOf(operation.id);
             if (position == 0) {
                 if (operation.outcome == OperationOutcome.DONE) {

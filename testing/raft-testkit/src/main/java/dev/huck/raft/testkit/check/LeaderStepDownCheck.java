@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.QuorumCounter;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import dev.huck.raft.core.model.cluster.Configuration;
 import java.util.Arrays;
 
@@ -13,7 +13,7 @@ import java.util.Arrays;
  * process.
  */
 public final class LeaderStepDownCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final long maxSilenceNanos;
     /** The nodes heard from, and when. These are arrays for speed, because every message is recorded. */
     private long[] stores = new long[8];
@@ -30,7 +30,7 @@ public final class LeaderStepDownCheck {
     /**
      * @param maxSilenceNanos how long a leader may continue without a quorum
      */
-    public LeaderStepDownCheck(ViolationReporter report, long maxSilenceNanos) {
+    public LeaderStepDownCheck(InvariantViolationReporter report, long maxSilenceNanos) {
         this.report = report;
         this.maxSilenceNanos = maxSilenceNanos;
     }

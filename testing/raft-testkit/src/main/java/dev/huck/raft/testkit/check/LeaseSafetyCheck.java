@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 
 /**
  * Checks that while a node has a leader lease, no node leads a later term: the lease must end before the voters that
@@ -10,10 +10,10 @@ import dev.huck.raft.core.consensus.invariant.ViolationReporter;
  * has to read at the critical moment. It is only valid while clock drift stays within the configured bound.
  */
 public final class LeaseSafetyCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private long newest;
 
-    public LeaseSafetyCheck(ViolationReporter report) {
+    public LeaseSafetyCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 

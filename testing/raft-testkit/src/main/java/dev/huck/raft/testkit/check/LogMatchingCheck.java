@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * so are the terms of the preceding entries (Raft §5.3). By induction, the logs are equal up to that index.
  */
 public final class LogMatchingCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final CRC32C checksum = new CRC32C();
     /** For each index, one entry per term that was ever written at that index; usually there is only one. */
     private final List<@Nullable EntryFingerprint> byIndex = new ArrayList<>();
 
     private record EntryFingerprint(long term, long previousTerm, long content, @Nullable EntryFingerprint next) {}
 
-    public LogMatchingCheck(ViolationReporter report) {
+    public LogMatchingCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.SessionLimits;
@@ -31,7 +31,7 @@ public final class NodeMemoryCheck {
 
     private static final long REPLY_OVERHEAD_BYTES = 32;
 
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final long budget;
     private final ConsensusLimits limits;
     private final SessionLimits sessions;
@@ -39,7 +39,8 @@ public final class NodeMemoryCheck {
     /**
      * @param budget the bytes allowed for commands and buffered replies
      */
-    public NodeMemoryCheck(ViolationReporter report, long budget, ConsensusLimits limits, SessionLimits sessions) {
+    public NodeMemoryCheck(
+            InvariantViolationReporter report, long budget, ConsensusLimits limits, SessionLimits sessions) {
         this.report = report;
         this.budget = budget;
         this.limits = limits;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,13 +12,13 @@ import java.util.TreeMap;
  * detected even if its value happens to be right.
  */
 public final class RealTimeOrderCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     /** Maps a time to the highest log position that any client had seen by then. */
     private final TreeMap<Long, Long> history = new TreeMap<>();
 
     private long highestSeen;
 
-    public RealTimeOrderCheck(ViolationReporter report) {
+    public RealTimeOrderCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 
@@ -40,7 +40,7 @@ public final class RealTimeOrderCheck {
             return highestSeen;
         }
         Map.Entry<Long, Long> then = since < 0 ? null : history.floorEntry(since);
-        return Math.max(then == null ? 0 : then.getValue(), AppliedHistory.position(minIndex, 0));
+        return Math.max(then == null ? 0 : then.getValue(), StateMachineSafetyCheck.position(minIndex, 0));
     }
 
     /**
@@ -48,7 +48,7 @@ public final class RealTimeOrderCheck {
      *
      * @param operation the operation, whose minimum position was computed by {@link #minPosition}
      */
-    public void answered(ClientOperation operation) {
+    public void answered(SimClientOperation operation) {
         // Every write has its own position; several reads may return the same state.
         long least = operation.isWrite() ? operation.minPosition + 1 : operation.minPosition;
         if (operation.position < least) {

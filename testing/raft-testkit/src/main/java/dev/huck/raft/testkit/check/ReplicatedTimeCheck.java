@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.check;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 
 /**
  * Checks that replicated time advances like real time, whatever the wall clocks show, because data expires by
@@ -14,7 +14,7 @@ import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 public final class ReplicatedTimeCheck {
     private static final String PACE = "replicated time advances";
 
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private LogPosition last = LogPosition.START;
     /** The latest timestamp that was ahead of the expected replicated time. */
     private long stamp;
@@ -25,7 +25,7 @@ public final class ReplicatedTimeCheck {
     /** The core's clock at the previous check; an entry that is new since then was not stamped earlier. */
     private long before;
 
-    public ReplicatedTimeCheck(ViolationReporter report) {
+    public ReplicatedTimeCheck(InvariantViolationReporter report) {
         this.report = report;
     }
 

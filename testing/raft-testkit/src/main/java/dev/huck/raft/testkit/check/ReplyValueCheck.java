@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,20 +13,20 @@ import java.util.Map;
  * committed state, at every consistency level (Raft §8; dissertation §6.4).
  */
 public final class ReplyValueCheck {
-    private final ViolationReporter report;
-    private final AppliedHistory applied;
+    private final InvariantViolationReporter report;
+    private final StateMachineSafetyCheck applied;
 
-    public ReplyValueCheck(ViolationReporter report, AppliedHistory applied) {
+    public ReplyValueCheck(InvariantViolationReporter report, StateMachineSafetyCheck applied) {
         this.report = report;
         this.applied = applied;
     }
 
-    private record PositionedOperation(long position, ClientOperation operation) {}
+    private record PositionedOperation(long position, SimClientOperation operation) {}
 
     /** Checks the replies of all operations of a run. */
-    public void check(List<ClientOperation> operations) {
+    public void check(List<SimClientOperation> operations) {
         List<PositionedOperation> ordered = new ArrayList<>();
-        for (ClientOperation operation : operations) {
+        for (SimClientOperation operation : operations) {
             long position = operation.isWrite() ? applied.positionOf(operation.id) : operation.position;
             if (position > 0 || (operation.outcome == OperationOutcome.DONE && !operation.isWrite())) {
                 ordered.add(new PositionedOperation(position, operation));
@@ -37,7 +37,7 @@ public final class ReplyValueCheck {
                 Comparator.comparingLong(PositionedOperation::position).thenComparing(at -> !at.operation.isWrite()));
         Map<Integer, Long> values = new HashMap<>();
         for (PositionedOperation at : ordered) {
-            ClientOperation operation = at.operation;
+            SimClientOperation operation = at.operation;
             long value = operation.kind.apply(values.getOrDefault(operation.key, 0L), operation.id);
             values.put(operation.key, value);
             if (operation.outcome == OperationOutcome.DONE && operation.value != value) {

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.ArrayDeque;
 
 /**
@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
  * is one instance per log.
  */
 public final class SyncIntervalCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final String logName;
     private final long maxUnsyncedNanos;
     /** For each unsynced end of the log, the time when it was first seen and its index. */
@@ -19,7 +19,7 @@ public final class SyncIntervalCheck {
      * @param logName the log's name
      * @param maxUnsyncedNanos how long an entry may stay unsynced
      */
-    public SyncIntervalCheck(ViolationReporter report, String logName, long maxUnsyncedNanos) {
+    public SyncIntervalCheck(InvariantViolationReporter report, String logName, long maxUnsyncedNanos) {
         this.report = report;
         this.logName = logName;
         this.maxUnsyncedNanos = maxUnsyncedNanos;

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.check;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.CommittedLog;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
@@ -16,7 +16,7 @@ import java.util.function.LongUnaryOperator;
  * have to wait for the new voter.
  */
 public final class VoterCatchUpCheck {
-    private final ViolationReporter report;
+    private final InvariantViolationReporter report;
     private final CommittedLog committed;
     private final LongUnaryOperator lastIndexOfStore;
     private final long maxLagNanos;
@@ -28,7 +28,10 @@ public final class VoterCatchUpCheck {
      * @param maxLagNanos a promoted member may lack only the entries that were committed within this time
      */
     public VoterCatchUpCheck(
-            ViolationReporter report, CommittedLog committed, LongUnaryOperator lastIndexOfStore, long maxLagNanos) {
+            InvariantViolationReporter report,
+            CommittedLog committed,
+            LongUnaryOperator lastIndexOfStore,
+            long maxLagNanos) {
         this.report = report;
         this.committed = committed;
         this.lastIndexOfStore = lastIndexOfStore;

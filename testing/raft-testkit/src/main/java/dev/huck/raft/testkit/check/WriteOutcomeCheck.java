@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import java.util.List;
 
 /**
@@ -9,17 +9,17 @@ import java.util.List;
  * position, and a refused write is not in the log (Raft §8; dissertation §6.3).
  */
 public final class WriteOutcomeCheck {
-    private final ViolationReporter report;
-    private final AppliedHistory applied;
+    private final InvariantViolationReporter report;
+    private final StateMachineSafetyCheck applied;
 
-    public WriteOutcomeCheck(ViolationReporter report, AppliedHistory applied) {
+    public WriteOutcomeCheck(InvariantViolationReporter report, StateMachineSafetyCheck applied) {
         this.report = report;
         this.applied = applied;
     }
 
     /** Checks a whole history, once all state machines have applied the whole log. */
-    public void check(List<ClientOperation> operations) {
-        for (ClientOperation operation : operations) {
+    public void check(List<SimClientOperation> operations) {
+        for (SimClientOperation operation : operations) {
             if (!operation.isWrite()) {
                 continue;
             }

@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.cli;
 
 import dev.huck.raft.testkit.planted.PlantedBugModelCheck;
+import dev.huck.raft.testkit.search.ModelCheckOptions;
 import dev.huck.raft.testkit.search.ModelChecker;
-import dev.huck.raft.testkit.search.SearchOptions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         })
 public final class HuckSearch implements Callable<Integer> {
     @Mixin
-    private SearchOptions options = new SearchOptions();
+    private ModelCheckOptions options = new ModelCheckOptions();
 
     @Option(
             names = "--planted",

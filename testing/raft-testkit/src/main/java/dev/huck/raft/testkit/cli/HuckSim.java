@@ -4,8 +4,8 @@ import dev.huck.raft.testkit.planted.PlantedBugRunner;
 import dev.huck.raft.testkit.sim.FailingRunShrinker;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.SimulationEntryPoint;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -154,7 +154,7 @@ public final class HuckSim implements Callable<Integer> {
     static CommandLine commandLine(PrintStream out) {
         CommandLine line = new CommandLine(new HuckSim(out));
         StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
-        for (FaultKind kind : FaultKind.values()) {
+        for (SimFaultKind kind : SimFaultKind.values()) {
             kinds.append(String.format(Locale.ROOT, "  %-20s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
@@ -163,13 +163,13 @@ public final class HuckSim implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        RunSpec one = spec(seed == null ? from : seed);
+        SimulationRunSpec one = spec(seed == null ? from : seed);
         if (fresh != null && (isGiven("--seeds") || isGiven("--from") || seed != null || planted != null)) {
             throw usageError(
                     "--fresh chooses the seeds: it can't be combined with --seeds, --from, --seed or --planted");
         }
-        if (fresh != null && (fresh < 1 || fresh > SeedLedger.MAX_FRESH_SEEDS)) {
-            throw usageError("--fresh takes 1 to " + SeedLedger.MAX_FRESH_SEEDS + " seeds");
+        if (fresh != null && (fresh < 1 || fresh > SimulationSeedLedger.MAX_FRESH_SEEDS)) {
+            throw usageError("--fresh takes 1 to " + SimulationSeedLedger.MAX_FRESH_SEEDS + " seeds");
         }
         if (time != null && (seed != null || planted != null)) {
             throw usageError("--for can't be combined with --seed or --planted");
@@ -187,10 +187,12 @@ public final class HuckSim implements Callable<Integer> {
         return command != null && command.commandLine().getParseResult().hasMatchedOption(option);
     }
 
-    private RunSpec spec(long of) {
+    private SimulationRunSpec spec(long of) {
         try {
-            RunSpec spec = RunSpec.of(of).withFaults(RunSpec.kinds(faults)).withMillis(millis);
-            return only == null ? spec : spec.withOnly(RunSpec.occurrences(only));
+            SimulationRunSpec spec = SimulationRunSpec.of(of)
+                    .withFaults(SimulationRunSpec.kinds(faults))
+                    .withMillis(millis);
+            return only == null ? spec : spec.withOnly(SimulationRunSpec.occurrences(only));
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }
@@ -205,14 +207,17 @@ public final class HuckSim implements Callable<Integer> {
 
     private Integer runSeeds() throws IOException {
         if (fresh != null) {
-            return fresh(ledger == null ? SeedLedger.ofUser() : ledger, fresh);
+            return fresh(ledger == null ? SimulationSeedLedger.ofUser() : ledger, fresh);
         }
         if (ledger == null) {
             return runSeeds(from, seeds, seeds, (outcomes, first, count, seconds) -> "");
         }
-        try (SeedLedger seedLedger = SeedLedger.open(ledger, spec(0))) {
+        try (SimulationSeedLedger seedLedger = SimulationSeedLedger.open(ledger, spec(0))) {
             return runSeeds(
-                    seedLedger.next(from), seeds, SeedLedger.SEEDS_PER_BLOCK, (outcomes, first, count, seconds) -> {
+                    seedLedger.next(from),
+                    seeds,
+                    SimulationSeedLedger.SEEDS_PER_BLOCK,
+                    (outcomes, first, count, seconds) -> {
                         seedLedger.add(outcomes, first, count, seconds);
                         return "ledger: " + seedLedger.summary();
                     });
@@ -222,11 +227,11 @@ public final class HuckSim implements Callable<Integer> {
     /** Opens the ledger only briefly, because other processes may write to it too. */
     private Integer fresh(Path file, int count) throws IOException {
         long start;
-        try (SeedLedger seedLedger = SeedLedger.await(file, spec(0))) {
+        try (SimulationSeedLedger seedLedger = SimulationSeedLedger.await(file, spec(0))) {
             start = seedLedger.fresh(new SecureRandom());
         }
-        return runSeeds(start, count, SeedLedger.SEEDS_PER_BLOCK, (outcomes, first, ran, seconds) -> {
-            try (SeedLedger seedLedger = SeedLedger.await(file, spec(0))) {
+        return runSeeds(start, count, SimulationSeedLedger.SEEDS_PER_BLOCK, (outcomes, first, ran, seconds) -> {
+            try (SimulationSeedLedger seedLedger = SimulationSeedLedger.await(file, spec(0))) {
                 seedLedger.add(outcomes, first, ran, seconds);
                 return "ledger: " + seedLedger.summary() + ", in " + file;
             }
@@ -235,14 +240,14 @@ public final class HuckSim implements Callable<Integer> {
 
     /** Records the outcomes of some seeds and returns a summary of the seed ledger. */
     private interface LedgerRecorder {
-        String add(SeedResults outcomes, long first, int count, double seconds) throws IOException;
+        String add(SimulationSeedResults outcomes, long first, int count, double seconds) throws IOException;
     }
 
     private Integer runSeeds(long first, int most, int block, LedgerRecorder notes) throws IOException {
         long begin = System.nanoTime();
         BooleanSupplier isOver = () -> time != null && System.nanoTime() - begin >= time.toNanos();
         ParallelSeedRunner runner = new ParallelSeedRunner(this::spec, threads, isOver, HuckSim::progress);
-        SeedResults outcomes = new SeedResults(first, most);
+        SimulationSeedResults outcomes = new SimulationSeedResults(first, most);
         String noted = "";
         int done = 0;
         while (done < most && !isOver.getAsBoolean()) {
@@ -251,7 +256,7 @@ public final class HuckSim implements Callable<Integer> {
             noted = notes.add(outcomes, first + done, ran, (System.nanoTime() - started) / 1e9);
             done += ran;
         }
-        SeedResults all = outcomes.part(first, done);
+        SimulationSeedResults all = outcomes.part(first, done);
         report(all, begin);
         if (!noted.isEmpty()) {
             out.println(noted);
@@ -259,7 +264,7 @@ public final class HuckSim implements Callable<Integer> {
         return finish(all, first, begin);
     }
 
-    private void report(SeedResults outcomes, long begin) {
+    private void report(SimulationSeedResults outcomes, long begin) {
         for (long at = outcomes.from(); at < outcomes.from() + outcomes.count(); at++) {
             String violation = outcomes.get(at).violation();
             if (violation != null) {
@@ -272,7 +277,7 @@ public final class HuckSim implements Callable<Integer> {
         }
     }
 
-    private int finish(SeedResults outcomes, long first, long begin) {
+    private int finish(SimulationSeedResults outcomes, long first, long begin) {
         out.println(String.format(
                 Locale.ROOT,
                 "seeds=%d from=%d violations=%d events=%d seconds=%.1f hash=%016x",
@@ -304,7 +309,7 @@ public final class HuckSim implements Callable<Integer> {
         return Path.of(System.getProperty("huck.home", "."));
     }
 
-    private Integer runOneSeed(RunSpec spec) throws IOException {
+    private Integer runOneSeed(SimulationRunSpec spec) throws IOException {
         PlantedBugRunner.PatchedSimulator code = planted == null
                 ? (which, lines) -> new SimulationEntryPoint().apply(which.toString(), lines)
                 : plantedRun().plant(planted);
@@ -317,13 +322,13 @@ public final class HuckSim implements Callable<Integer> {
             return violation.isEmpty() ? 0 : 1;
         }
         long begin = System.nanoTime();
-        SeedResults outcomes = new SeedResults(spec.seed(), 1);
+        SimulationSeedResults outcomes = new SimulationSeedResults(spec.seed(), 1);
         outcomes.put(spec.seed(), new Simulation(spec, trace ? out::println : null).run());
         report(outcomes, begin);
         return finish(outcomes, spec.seed(), begin);
     }
 
-    private Integer shrink(RunSpec spec, Function<RunSpec, List<String>> code) {
+    private Integer shrink(SimulationRunSpec spec, Function<SimulationRunSpec, List<String>> code) {
         FailingRunShrinker shrinker;
         try {
             shrinker = new FailingRunShrinker(spec, code, smaller -> System.err.println("  fails: " + smaller));
@@ -331,7 +336,7 @@ public final class HuckSim implements Callable<Integer> {
             out.println(e.getMessage());
             return 0;
         }
-        RunSpec smallest = shrinker.shrink();
+        SimulationRunSpec smallest = shrinker.shrink();
         out.println("after " + shrinker.runs() + " runs: " + shrinker.violation());
         out.println(smallest);
         out.println("  replay it: bin/huck-sim " + (planted == null ? "" : "--planted=" + planted + " ") + smallest

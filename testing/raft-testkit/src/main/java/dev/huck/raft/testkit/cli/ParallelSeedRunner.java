@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.cli;
 
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.SimulationResult;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 
 /** Runs many seeds in parallel. Each simulation runs on one thread. */
 final class ParallelSeedRunner {
-    private final LongFunction<RunSpec> specs;
+    private final LongFunction<SimulationRunSpec> specs;
     private final int threads;
     private final BooleanSupplier isOver;
     private final ProgressListener progress;
@@ -26,7 +26,8 @@ final class ParallelSeedRunner {
     /**
      * @param isOver returns true once no more seeds are to be started
      */
-    ParallelSeedRunner(LongFunction<RunSpec> specs, int threads, BooleanSupplier isOver, ProgressListener progress) {
+    ParallelSeedRunner(
+            LongFunction<SimulationRunSpec> specs, int threads, BooleanSupplier isOver, ProgressListener progress) {
         this.specs = specs;
         this.threads = threads;
         this.isOver = isOver;
@@ -38,7 +39,7 @@ final class ParallelSeedRunner {
      *
      * @return how many consecutive seeds were run, starting with the first
      */
-    int run(SeedResults outcomes, long from, int count) {
+    int run(SimulationSeedResults outcomes, long from, int count) {
         AtomicInteger next = new AtomicInteger();
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < Math.max(1, threads); i++) {
@@ -68,7 +69,7 @@ final class ParallelSeedRunner {
     }
 
     /** Runs one seed. An exception in the simulator itself is reported as a violation of that seed. */
-    private static SimulationResult run(RunSpec spec) {
+    private static SimulationResult run(SimulationRunSpec spec) {
         try {
             return new Simulation(spec, null).run();
         } catch (Throwable e) {

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.planted;
 
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A bug is read from a text file with the lines {@code title:}, {@code search:} (for bugs of the consensus core: the
  * options of a model-checking search that finds the bug), {@code needs:} (rare features that a run must have to reveal
- * the bug: see {@link RunProfile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
+ * the bug: see {@link SimulationRunProfile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
  * change, the lines between {@code <<<<} and {@code ====} are replaced by the lines up to {@code >>>>}. A further
  * {@code file:} starts the changes of another file. The old lines must occur exactly once: a patch that does not match
  * the sources is an error.
@@ -58,7 +58,7 @@ final class PlantedBug {
         if (needs.isEmpty()) {
             return true;
         }
-        RunProfile profile = RunProfile.draw(new SimWorld(seed, null), FaultKind.all());
+        SimulationRunProfile profile = SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all());
         return needs.stream().allMatch(profile::has);
     }
 

@@ -5,7 +5,7 @@ import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.SimulationEntryPoint;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -105,7 +105,7 @@ public final class PlantedBugRunner {
          * @param trace receives a readable transcript; null for none
          * @return the same list as {@link SimulationEntryPoint#apply}
          */
-        List<String> run(RunSpec spec, @Nullable Consumer<String> trace);
+        List<String> run(SimulationRunSpec spec, @Nullable Consumer<String> trace);
     }
 
     /**
@@ -164,7 +164,8 @@ public final class PlantedBugRunner {
         }
         out.println("bug=" + bug.name() + " seeds=" + finding.seed + " found=yes");
         out.println("  " + bug.title() + " -> " + shortened(finding.violation));
-        String real = new Simulation(RunSpec.of(finding.seed), null).run().violation();
+        String real =
+                new Simulation(SimulationRunSpec.of(finding.seed), null).run().violation();
         if (real != null) {
             out.println("  but without the bug seed " + finding.seed + " fails too: " + real);
         }
@@ -219,7 +220,7 @@ public final class PlantedBugRunner {
     }
 
     private static @Nullable FailingSeed runSeed(PatchedSimulator code, long seed) {
-        String violation = code.run(RunSpec.of(seed), null).get(0);
+        String violation = code.run(SimulationRunSpec.of(seed), null).get(0);
         return violation.isEmpty() ? null : new FailingSeed(seed, violation);
     }
 

@@ -1,37 +1,37 @@
 package dev.huck.raft.testkit.search;
 
 import dev.huck.raft.core.consensus.RaftEffect;
-import dev.huck.raft.testkit.core.CoreDriver;
-import dev.huck.raft.testkit.core.TranscriptFormatter;
+import dev.huck.raft.testkit.core.ConsensusCoreDriver;
+import dev.huck.raft.testkit.core.RaftTranscriptFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** Formats the sequence of events that leads to a violation as readable text. */
 final class CounterexamplePrinter {
-    private final TranscriptFormatter describe = new TranscriptFormatter(NodeStateGraph::name);
+    private final RaftTranscriptFormatter describe = new RaftTranscriptFormatter(NodeStateGraph::name);
     private final NodeStateGraph nodes;
     private final int[] states;
     private final List<String> lines = new ArrayList<>();
 
-    CounterexamplePrinter(NodeStateGraph nodes, ClusterState first) {
+    CounterexamplePrinter(NodeStateGraph nodes, ModelCheckClusterState first) {
         this.nodes = nodes;
         this.states = first.nodes.clone();
     }
 
-    List<String> of(List<SearchStep> way, String end) {
+    List<String> of(List<ModelCheckStep> way, String end) {
         int number = 0;
-        for (SearchStep step : way) {
+        for (ModelCheckStep step : way) {
             printStep(++number, step);
         }
         lines.add("=> " + end);
         return lines;
     }
 
-    private void printStep(int number, SearchStep step) {
+    private void printStep(int number, ModelCheckStep step) {
         String who = "n" + (step.node() + 1);
         lines.add(String.format(Locale.ROOT, "%3d %s %s", number, who, describeStep(step)));
-        if (step.kind() == SearchStep.StepType.LOSE) {
+        if (step.kind() == ModelCheckStep.StepType.LOSE) {
             return;
         }
         ExploredNodeState from = nodes.local(states[step.node()]);
@@ -46,12 +46,12 @@ final class CounterexamplePrinter {
                     + describe.message(nodes.message(message).message()));
         }
         states[step.node()] = outcome.next();
-        CoreDriver host = nodes.replay(nodes.local(outcome.next()), effect -> {});
+        ConsensusCoreDriver host = nodes.replay(nodes.local(outcome.next()), effect -> {});
         lines.add("        " + who + " is " + describe.state(host.raft(), host.durable()));
     }
 
-    private String describeStep(SearchStep step) {
-        String message = step.kind() == SearchStep.StepType.LOSE || step.isDelivery()
+    private String describeStep(ModelCheckStep step) {
+        String message = step.kind() == ModelCheckStep.StepType.LOSE || step.isDelivery()
                 ? describe.message(nodes.message(step.argument()).message())
                 : "";
         return switch (step.kind()) {

@@ -4,7 +4,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.testkit.core.CoreDriver;
+import dev.huck.raft.testkit.core.ConsensusCoreDriver;
 import dev.huck.raft.testkit.core.DurableState;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,9 +23,9 @@ final class ExploredNodeState {
     final DurableState start;
 
     final @Nullable ExploredNodeState before;
-    final @Nullable SearchStep step;
+    final @Nullable ModelCheckStep step;
 
-    final TokenRow row;
+    final HashedStateTokenRow row;
     /** A hash that is equal for two nodes that differ only in their node numbers. */
     final long symmetryHash;
 
@@ -63,15 +63,15 @@ final class ExploredNodeState {
             int node,
             DurableState start,
             @Nullable ExploredNodeState before,
-            @Nullable SearchStep step,
-            CoreDriver host,
+            @Nullable ModelCheckStep step,
+            ConsensusCoreDriver host,
             long[] tokens) {
         this.number = number;
         this.node = node;
         this.start = start;
         this.before = before;
         this.step = step;
-        this.row = new TokenRow(tokens);
+        this.row = new HashedStateTokenRow(tokens);
         this.role = host.raft().role();
         this.voter = host.raft().configuration().isVoter(host.id());
         this.term = host.raft().term();
@@ -89,7 +89,7 @@ final class ExploredNodeState {
         this.contents = new long[whole.log().size()];
         for (int i = 0; i < contents.length; i++) {
             LogEntry entry = whole.log().get(i);
-            contents[i] = StateTokens.mix(entry.term() * 31 + Arrays.hashCode(entry.payload()));
+            contents[i] = ModelCheckStateTokens.mix(entry.term() * 31 + Arrays.hashCode(entry.payload()));
         }
         this.symmetryHash = symmetryHash(host);
     }
@@ -107,23 +107,23 @@ final class ExploredNodeState {
      * Computes a hash that is equal for two nodes that differ only in their node numbers, and usually differs
      * otherwise.
      */
-    private long symmetryHash(CoreDriver host) {
-        long hash =
-                StateTokens.mix(role.name().length() + 8 * term + 64 * commit + 512L * unwritten + 4096L * unstored);
-        hash = StateTokens.mix(hash
+    private long symmetryHash(ConsensusCoreDriver host) {
+        long hash = ModelCheckStateTokens.mix(
+                role.name().length() + 8 * term + 64 * commit + 512L * unwritten + 4096L * unstored);
+        hash = ModelCheckStateTokens.mix(hash
                 ^ durable.hardState().term()
                 ^ 16L * selfOrOther(durable.hardState().vote(), host));
-        hash = StateTokens.mix(hash
+        hash = ModelCheckStateTokens.mix(hash
                 ^ selfOrOther(host.raft().vote(), host)
                 ^ 16L * selfOrOther(host.raft().leader(), host));
-        hash = StateTokens.mix(hash ^ row.tokens.length);
+        hash = ModelCheckStateTokens.mix(hash ^ row.tokens.length);
         for (LogEntry entry : log.log()) {
-            hash = StateTokens.mix(hash ^ entry.term());
+            hash = ModelCheckStateTokens.mix(hash ^ entry.term());
         }
         return hash;
     }
 
-    private static int selfOrOther(long id, CoreDriver host) {
+    private static int selfOrOther(long id, ConsensusCoreDriver host) {
         return id == 0 ? 0 : id == host.id() ? 1 : 2;
     }
 }

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.search;
 import dev.huck.raft.core.model.message.RaftMessage;
 
 /** A message in flight in the model checker, identified by a number. */
-record InFlightMessage(int number, RaftMessage message, TokenRow row, int to, boolean asksForVote) {
+record InFlightMessage(int number, RaftMessage message, HashedStateTokenRow row, int to, boolean asksForVote) {
     @Override
     public boolean equals(Object other) {
         return other instanceof InFlightMessage sent && sent.number == number;

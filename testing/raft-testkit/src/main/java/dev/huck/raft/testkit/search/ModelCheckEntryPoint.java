@@ -13,7 +13,7 @@ public final class ModelCheckEntryPoint implements Function<String, List<String>
     @Override
     public List<String> apply(String options) {
         ModelChecker.SearchResult result =
-                new ModelChecker(SearchOptions.parse(options)).run((depth, states, transitions, ofNodes) -> {});
+                new ModelChecker(ModelCheckOptions.parse(options)).run((depth, states, transitions, ofNodes) -> {});
         List<String> lines = new ArrayList<>(result.transcript());
         lines.add(result.line());
         return lines;

@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.search;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.testkit.core.DurableState;
-import dev.huck.raft.testkit.search.ClusterState.BoundedEvent;
-import dev.huck.raft.testkit.search.SearchStep.StepType;
+import dev.huck.raft.testkit.search.ModelCheckClusterState.BoundedEvent;
+import dev.huck.raft.testkit.search.ModelCheckStep.StepType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * So the first violation is found in the fewest possible steps.
  */
 public final class ModelChecker {
-    private final SearchBounds bounds;
+    private final ModelCheckBounds bounds;
     private final NodeStateGraph nodes;
-    private final CanonicalHasher hasher;
+    private final SymmetryReducingStateHasher hasher;
     private final SafetyProperties properties;
     private final NoOpMessageFilter noOpFilter;
     private final VisitedStates visited = new VisitedStates();
-    private List<ClusterState> level = new ArrayList<>();
-    private List<ClusterState> next = new ArrayList<>();
+    private List<ModelCheckClusterState> level = new ArrayList<>();
+    private List<ModelCheckClusterState> next = new ArrayList<>();
     private List<Integer> places = new ArrayList<>();
     private List<Integer> nextPlaces = new ArrayList<>();
     private long transitions;
     private @Nullable String violation;
     private int violationParent;
-    private @Nullable SearchStep violatingStep;
+    private @Nullable ModelCheckStep violatingStep;
 
     /**
      * The result of a search.
@@ -56,10 +56,10 @@ public final class ModelChecker {
         }
     }
 
-    public ModelChecker(SearchBounds bounds) {
+    public ModelChecker(ModelCheckBounds bounds) {
         this.bounds = bounds;
         this.nodes = new NodeStateGraph(bounds);
-        this.hasher = new CanonicalHasher(nodes, bounds.nodes());
+        this.hasher = new SymmetryReducingStateHasher(nodes, bounds.nodes());
         this.properties = new SafetyProperties(nodes);
         this.noOpFilter = new NoOpMessageFilter(nodes, bounds);
     }
@@ -70,7 +70,7 @@ public final class ModelChecker {
      * @param progress is notified after each level of the search
      */
     public SearchResult run(SearchProgressListener progress) {
-        ClusterState first = first();
+        ModelCheckClusterState first = first();
         visited.add(hasher.of(first), -1, 0);
         next.add(first);
         nextPlaces.add(0);
@@ -118,7 +118,7 @@ public final class ModelChecker {
         void reached(int depth, int states, long transitions, int nodeStates);
     }
 
-    private ClusterState first() {
+    private ModelCheckClusterState first() {
         List<DurableState> disks = nodes.initialDisks(bounds);
         int[] states = new int[disks.size()];
         int[] messages = new int[0];
@@ -128,9 +128,9 @@ public final class ModelChecker {
                 throw new AssertionError(outcome.violation());
             }
             states[node] = outcome.next();
-            messages = ClusterState.union(messages, outcome.sent());
+            messages = ModelCheckClusterState.union(messages, outcome.sent());
         }
-        ClusterState world = new ClusterState(states, messages);
+        ModelCheckClusterState world = new ModelCheckClusterState(states, messages);
         if (bounds.lagging()) {
             world.commit(
                     LaggingClusterSetup.COVERED.index(),
@@ -142,7 +142,7 @@ public final class ModelChecker {
 
     // ---- the events that may happen next
 
-    private void expand(ClusterState world, int place) {
+    private void expand(ModelCheckClusterState world, int place) {
         for (int node = 0; node < world.nodes.length; node++) {
             expandLocalEvents(world, place, nodes.local(world.nodes[node]));
         }
@@ -155,7 +155,7 @@ public final class ModelChecker {
         }
     }
 
-    private void expandLocalEvents(ClusterState world, int place, ExploredNodeState local) {
+    private void expandLocalEvents(ModelCheckClusterState world, int place, ExploredNodeState local) {
         boolean leads = local.role == Role.LEADER;
         if ((local.voter || bounds.changes() > 0) && (leads || local.term < bounds.terms())) {
             tryStep(world, place, local, StepType.TIMEOUT, 0);
@@ -192,7 +192,7 @@ public final class ModelChecker {
         }
     }
 
-    private void expandDelivery(ClusterState world, int place, InFlightMessage message) {
+    private void expandDelivery(ModelCheckClusterState world, int place, InFlightMessage message) {
         ExploredNodeState to = nodes.local(world.nodes[message.to()]);
         tryStep(world, place, to, StepType.DELIVER, message.number());
         if (message.asksForVote() && to.role != Role.LEADER) {
@@ -207,16 +207,17 @@ public final class ModelChecker {
             visit(
                     world.with(message.to(), to.number, left),
                     place,
-                    new SearchStep(StepType.LOSE, message.to(), message.number()));
+                    new ModelCheckStep(StepType.LOSE, message.to(), message.number()));
         }
     }
 
-    private void tryStep(ClusterState world, int place, ExploredNodeState local, StepType kind, int argument) {
+    private void tryStep(
+            ModelCheckClusterState world, int place, ExploredNodeState local, StepType kind, int argument) {
         tryCountedStep(world, place, local, kind, argument, null);
     }
 
     private void tryCountedStep(
-            ClusterState world,
+            ModelCheckClusterState world,
             int place,
             ExploredNodeState local,
             StepType kind,
@@ -226,7 +227,7 @@ public final class ModelChecker {
             return;
         }
         transitions++;
-        SearchStep step = new SearchStep(kind, local.node, argument);
+        ModelCheckStep step = new ModelCheckStep(kind, local.node, argument);
         ExploredNodeState.StepResult outcome = nodes.step(local, step);
         if (outcome.violation() != null) {
             recordViolation(outcome.violation(), place, step);
@@ -238,7 +239,8 @@ public final class ModelChecker {
                 || nodes.local(outcome.next()).term > bounds.terms()) {
             return; // The resulting state is outside the bounds.
         }
-        ClusterState after = world.with(local.node, outcome.next(), ClusterState.union(messages, outcome.sent()));
+        ModelCheckClusterState after =
+                world.with(local.node, outcome.next(), ModelCheckClusterState.union(messages, outcome.sent()));
         if (counted != null) {
             after.use(counted);
         }
@@ -257,7 +259,7 @@ public final class ModelChecker {
     }
 
     /** Counts the messages that wait for a disk write, which also count as in flight. */
-    private int held(ClusterState world, ExploredNodeState changed, int to) {
+    private int held(ModelCheckClusterState world, ExploredNodeState changed, int to) {
         int held = nodes.local(to).held - changed.held;
         for (int state : world.nodes) {
             held += nodes.local(state).held;
@@ -265,27 +267,27 @@ public final class ModelChecker {
         return held;
     }
 
-    private void visit(ClusterState met, int place, SearchStep step) {
-        ClusterState world = noOpFilter.filter(met);
+    private void visit(ModelCheckClusterState met, int place, ModelCheckStep step) {
+        ModelCheckClusterState world = noOpFilter.filter(met);
         if (visited.add(hasher.of(world), place, step.code())) {
             next.add(world);
             nextPlaces.add(visited.size() - 1);
         }
     }
 
-    private void recordViolation(String what, int place, SearchStep step) {
+    private void recordViolation(String what, int place, ModelCheckStep step) {
         violation = what;
         violationParent = place;
         violatingStep = step;
     }
 
-    private List<SearchStep> pathToViolation() {
-        ArrayDeque<SearchStep> way = new ArrayDeque<>();
+    private List<ModelCheckStep> pathToViolation() {
+        ArrayDeque<ModelCheckStep> way = new ArrayDeque<>();
         if (violatingStep != null) {
             way.addFirst(violatingStep);
         }
         for (int place = violationParent; visited.parent(place) >= 0; place = visited.parent(place)) {
-            way.addFirst(SearchStep.of(visited.step(place)));
+            way.addFirst(ModelCheckStep.of(visited.step(place)));
         }
         return List.copyOf(way);
     }

@@ -14,13 +14,13 @@ final class NoOpMessageFilter {
     private final int lastTerm;
     private final boolean withChanges;
 
-    NoOpMessageFilter(NodeStateGraph nodes, SearchBounds bounds) {
+    NoOpMessageFilter(NodeStateGraph nodes, ModelCheckBounds bounds) {
         this.nodes = nodes;
         this.lastTerm = bounds.terms();
         this.withChanges = bounds.changes() > 0;
     }
 
-    ClusterState filter(ClusterState world) {
+    ModelCheckClusterState filter(ModelCheckClusterState world) {
         int kept = 0;
         int[] messages = new int[world.messages.length];
         for (int number : world.messages) {
@@ -64,7 +64,7 @@ final class NoOpMessageFilter {
      */
     private boolean changesNothing(InFlightMessage sent, ExploredNodeState to) {
         ExploredNodeState.StepResult outcome =
-                nodes.step(to, new SearchStep(SearchStep.StepType.DELIVER, to.node, sent.number()));
+                nodes.step(to, new ModelCheckStep(ModelCheckStep.StepType.DELIVER, to.node, sent.number()));
         return outcome.next() == to.number && outcome.sent().length == 0;
     }
 }

@@ -11,7 +11,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.testkit.core.CoreDriver;
+import dev.huck.raft.testkit.core.ConsensusCoreDriver;
 import dev.huck.raft.testkit.core.DurableState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,24 +37,23 @@ final class NodeStateGraph {
     private static final RandomGenerator ZERO_RANDOM = () -> 0;
 
     private final boolean asynchronous;
-    private final StateTokenizer reader;
+    private final ModelCheckStateTokenizer reader;
     private final List<ExploredNodeState> locals = new ArrayList<>();
-    private final Map<StateTokens.StateFingerprint, ExploredNodeState> byIdentity = new HashMap<>();
+    private final Map<ModelCheckStateTokens.StateFingerprint, ExploredNodeState> byIdentity = new HashMap<>();
     private final List<InFlightMessage> messages = new ArrayList<>();
-    private final Map<StateTokens.StateFingerprint, InFlightMessage> messagesByIdentity = new HashMap<>();
-    private long steps;
+    private final Map<ModelCheckStateTokens.StateFingerprint, InFlightMessage> messagesByIdentity = new HashMap<>();
 
-    NodeStateGraph(SearchBounds bounds) {
+    NodeStateGraph(ModelCheckBounds bounds) {
         this.asynchronous = bounds.asynchronous();
-        this.reader = new StateTokenizer(JUMP, bounds.reads() + bounds.changes() > 0);
+        this.reader = new ModelCheckStateTokenizer(JUMP, bounds.reads() + bounds.changes() > 0);
     }
 
     static long id(int node) {
-        return StateTokenizer.STORE_ID_BASE + node + 1;
+        return ModelCheckStateTokenizer.STORE_ID_BASE + node + 1;
     }
 
     static String name(long id) {
-        return "n" + (id - StateTokenizer.STORE_ID_BASE);
+        return "n" + (id - ModelCheckStateTokenizer.STORE_ID_BASE);
     }
 
     static Member member(int node, VotingStatus voting) {
@@ -76,7 +75,7 @@ final class NodeStateGraph {
     /** Returns the state of a node that starts. */
     ExploredNodeState.StepResult start(int node, DurableState durable) {
         try {
-            CoreDriver host = host(node, durable, effect -> {});
+            ConsensusCoreDriver host = host(node, durable, effect -> {});
             completeWrites(host);
             return outcome(node, durable, null, null, host, new EffectChecker());
         } catch (RuntimeException | AssertionError e) {
@@ -85,19 +84,19 @@ final class NodeStateGraph {
     }
 
     /** Returns the result of a step. */
-    ExploredNodeState.StepResult step(ExploredNodeState from, SearchStep step) {
+    ExploredNodeState.StepResult step(ExploredNodeState from, ModelCheckStep step) {
         long key = step.code();
         ExploredNodeState.StepResult known = from.cachedResult(key);
         if (known == null) {
-            known = step.kind() == SearchStep.StepType.RESTART ? start(from.node, from.durable) : take(from, step);
+            known = step.kind() == ModelCheckStep.StepType.RESTART ? start(from.node, from.durable) : take(from, step);
             from.cacheResult(key, known);
         }
         return known;
     }
 
-    private ExploredNodeState.StepResult take(ExploredNodeState from, SearchStep step) {
+    private ExploredNodeState.StepResult take(ExploredNodeState from, ModelCheckStep step) {
         EffectChecker watch = new EffectChecker();
-        CoreDriver host = replay(from, watch);
+        ConsensusCoreDriver host = replay(from, watch);
         watch.host = host;
         watch.begin();
         try {
@@ -111,13 +110,14 @@ final class NodeStateGraph {
     }
 
     /** Repeats a step and collects its effects. */
-    ExploredNodeState.StepResult repeatWithEffects(ExploredNodeState from, SearchStep step, List<RaftEffect> effects) {
+    ExploredNodeState.StepResult repeatWithEffects(
+            ExploredNodeState from, ModelCheckStep step, List<RaftEffect> effects) {
         ExploredNodeState.StepResult outcome = step(from, step);
         boolean[] telling = new boolean[1];
-        if (step.kind() == SearchStep.StepType.RESTART) {
+        if (step.kind() == ModelCheckStep.StepType.RESTART) {
             return outcome;
         }
-        CoreDriver host = replay(from, effect -> {
+        ConsensusCoreDriver host = replay(from, effect -> {
             if (telling[0]) {
                 effects.add(effect);
             }
@@ -132,19 +132,20 @@ final class NodeStateGraph {
         return outcome;
     }
 
-    private static CoreDriver host(int node, DurableState durable, Consumer<RaftEffect> observer) {
-        return new CoreDriver(id(node), durable, LIMITS, ZERO_RANDOM, StateTokenizer.EPOCH, observer);
+    private static ConsensusCoreDriver host(int node, DurableState durable, Consumer<RaftEffect> observer) {
+        return new ConsensusCoreDriver(
+                id(node), durable, LIMITS, ZERO_RANDOM, ModelCheckStateTokenizer.EPOCH, observer);
     }
 
     /** Recreates the core in a state by repeating the steps that led to it. */
-    CoreDriver replay(ExploredNodeState state, Consumer<RaftEffect> observer) {
-        ArrayDeque<SearchStep> path = new ArrayDeque<>();
+    ConsensusCoreDriver replay(ExploredNodeState state, Consumer<RaftEffect> observer) {
+        ArrayDeque<ModelCheckStep> path = new ArrayDeque<>();
         for (ExploredNodeState at = state; at.step != null && at.before != null; at = at.before) {
             path.addFirst(at.step);
         }
-        CoreDriver host = host(state.node, state.start, observer);
+        ConsensusCoreDriver host = host(state.node, state.start, observer);
         completeWrites(host);
-        for (SearchStep step : path) {
+        for (ModelCheckStep step : path) {
             perform(host, step);
             completeWrites(host);
         }
@@ -152,13 +153,13 @@ final class NodeStateGraph {
         return host;
     }
 
-    private void completeWrites(CoreDriver host) {
+    private void completeWrites(ConsensusCoreDriver host) {
         while (!asynchronous && !host.pendingWrites().isEmpty()) {
             host.write();
         }
     }
 
-    private void perform(CoreDriver host, SearchStep step) {
+    private void perform(ConsensusCoreDriver host, ModelCheckStep step) {
         switch (step.kind()) {
             case DELIVER, REPEAT -> host.receive(message(step.argument()).message());
             case DELIVER_LATE -> {
@@ -191,11 +192,10 @@ final class NodeStateGraph {
             int node,
             DurableState start,
             @Nullable ExploredNodeState before,
-            @Nullable SearchStep step,
-            CoreDriver host,
+            @Nullable ModelCheckStep step,
+            ConsensusCoreDriver host,
             EffectChecker watch) {
-        steps++;
-        StateTokens tokens = reader.read(
+        ModelCheckStateTokens tokens = reader.read(
                 host.id(),
                 host.raft().term(),
                 host.now(),
@@ -206,7 +206,7 @@ final class NodeStateGraph {
                 host.pendingChunks());
         tokens.local(node);
         long[] row = tokens.finish();
-        StateTokens.StateFingerprint identity = tokens.identity();
+        ModelCheckStateTokens.StateFingerprint identity = tokens.identity();
         ExploredNodeState next = byIdentity.get(identity);
         if (next == null) {
             next = new ExploredNodeState(locals.size(), node, start, before, step, host, row);
@@ -221,13 +221,14 @@ final class NodeStateGraph {
     }
 
     private int number(RaftMessage message) {
-        StateTokens tokens = reader.read(message.from(), message.term(), StateTokenizer.EPOCH, message);
+        ModelCheckStateTokens tokens =
+                reader.read(message.from(), message.term(), ModelCheckStateTokenizer.EPOCH, message);
         long[] row = tokens.finish();
         InFlightMessage known = messagesByIdentity.get(tokens.identity());
         if (known == null) {
             boolean asks = message instanceof RaftMessage.PreVote || message instanceof RaftMessage.RequestVote;
-            int to = (int) (message.to() - StateTokenizer.STORE_ID_BASE - 1);
-            known = new InFlightMessage(messages.size(), message, new TokenRow(row), to, asks);
+            int to = (int) (message.to() - ModelCheckStateTokenizer.STORE_ID_BASE - 1);
+            known = new InFlightMessage(messages.size(), message, new HashedStateTokenRow(row), to, asks);
             messagesByIdentity.put(tokens.identity(), known);
             messages.add(known);
         }
@@ -236,7 +237,7 @@ final class NodeStateGraph {
 
     /** Observes a core's effects during a step, and checks its votes, reads and durable state. */
     private static final class EffectChecker implements Consumer<RaftEffect> {
-        private @Nullable CoreDriver host;
+        private @Nullable ConsensusCoreDriver host;
         private HardState hard = new HardState(0, 0);
         private @Nullable String violation;
         private int answeredRead = -1;
@@ -277,7 +278,7 @@ final class NodeStateGraph {
         }
 
         /** Checks that a vote is sent only once it is on disk (Raft §5.2). */
-        void checkOutgoing(CoreDriver from, RaftMessage message) {
+        void checkOutgoing(ConsensusCoreDriver from, RaftMessage message) {
             long candidate = 0;
             if (message instanceof RaftMessage.VoteReply reply && reply.granted()) {
                 candidate = reply.to();
@@ -296,7 +297,7 @@ final class NodeStateGraph {
     }
 
     /** Returns the nodes' initial disks: empty logs in term 0, or a cluster whose last node lags far behind. */
-    List<DurableState> initialDisks(SearchBounds bounds) {
+    List<DurableState> initialDisks(ModelCheckBounds bounds) {
         List<Member> members = new ArrayList<>();
         for (int node = 0; node < bounds.voters(); node++) {
             members.add(member(node, VotingStatus.VOTER));

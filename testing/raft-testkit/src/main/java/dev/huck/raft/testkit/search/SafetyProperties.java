@@ -27,7 +27,7 @@ final class SafetyProperties {
      * @return the violated invariant; null for none
      */
     @Nullable
-    String findViolation(ClusterState world, int node, ExploredNodeState before, boolean restarted) {
+    String findViolation(ModelCheckClusterState world, int node, ExploredNodeState before, boolean restarted) {
         ExploredNodeState now = nodes.local(world.nodes[node]);
         String broken = checkElection(world, now);
         if (broken == null) {
@@ -37,11 +37,11 @@ final class SafetyProperties {
     }
 
     /** Checks election safety (Raft §5.2) and leader completeness (§5.4). */
-    private @Nullable String checkElection(ClusterState world, ExploredNodeState now) {
+    private @Nullable String checkElection(ModelCheckClusterState world, ExploredNodeState now) {
         if (now.role != Role.LEADER) {
             return null;
         }
-        int known = ClusterState.nibble(world.leaders, now.term);
+        int known = ModelCheckClusterState.nibble(world.leaders, now.term);
         if (known == now.node + 1) {
             return null;
         }
@@ -56,11 +56,11 @@ final class SafetyProperties {
         }
         for (int index = (int) now.log.base().index(); index <= world.lastCommitted(); index++) {
             if (index > 0
-                    && ClusterState.nibble(world.committedIn, index) < now.term
-                    && now.log.termAt(index) != ClusterState.nibble(world.committed, index)) {
+                    && ModelCheckClusterState.nibble(world.committedIn, index) < now.term
+                    && now.log.termAt(index) != ModelCheckClusterState.nibble(world.committed, index)) {
                 return "leader completeness: n" + (now.node + 1) + " leads term " + now.term + " without entry " + index
-                        + " of term " + ClusterState.nibble(world.committed, index) + ", committed in term "
-                        + ClusterState.nibble(world.committedIn, index);
+                        + " of term " + ModelCheckClusterState.nibble(world.committed, index) + ", committed in term "
+                        + ModelCheckClusterState.nibble(world.committedIn, index);
             }
         }
         return null;
@@ -68,7 +68,7 @@ final class SafetyProperties {
 
     /** Checks state machine safety (Raft §5.4.3), and that only entries that are durable on a quorum are committed. */
     private @Nullable String checkCommit(
-            ClusterState world, ExploredNodeState before, ExploredNodeState now, boolean restarted) {
+            ModelCheckClusterState world, ExploredNodeState before, ExploredNodeState now, boolean restarted) {
         String name = "n" + (now.node + 1);
         if (now.commit < before.commit && !restarted) {
             return "the commit index never decreases: " + name + " goes back from " + before.commit + " to "
@@ -87,16 +87,18 @@ final class SafetyProperties {
                             + ", which no quorum holds durably";
                 }
                 world.commit(index, term, now.term);
-            } else if (ClusterState.nibble(world.committed, index) != term) {
+            } else if (ModelCheckClusterState.nibble(world.committed, index) != term) {
                 return "state machine safety: entry " + index + " was committed with term "
-                        + ClusterState.nibble(world.committed, index) + ", and " + name + " commits it with term "
+                        + ModelCheckClusterState.nibble(world.committed, index) + ", and " + name
+                        + " commits it with term "
                         + term;
             }
         }
         return null;
     }
 
-    private boolean isDurableOnQuorum(ClusterState world, Configuration configuration, long index, long term) {
+    private boolean isDurableOnQuorum(
+            ModelCheckClusterState world, Configuration configuration, long index, long term) {
         LongPredicate holds = id -> {
             ExploredNodeState local = nodes.local(world.nodes[(int) (id - NodeStateGraph.id(0))]);
             return local.durable.snapshot().index() >= index || local.durable.termAt(index) == term;
@@ -119,7 +121,7 @@ final class SafetyProperties {
     }
 
     /** Checks log matching (Raft §5.3): two logs with the same term at an index are equal up to that index. */
-    private @Nullable String checkLogMatching(ClusterState world, ExploredNodeState now) {
+    private @Nullable String checkLogMatching(ModelCheckClusterState world, ExploredNodeState now) {
         for (int number : world.nodes) {
             ExploredNodeState other = nodes.local(number);
             long last = Math.min(now.log.last().index(), other.log.last().index());
@@ -139,11 +141,11 @@ final class SafetyProperties {
     }
 
     /** Checks that a read index includes every entry that was committed when the read arrived (dissertation §6.4). */
-    static @Nullable String checkReadIndex(ClusterState world, ExploredNodeState.StepResult outcome) {
+    static @Nullable String checkReadIndex(ModelCheckClusterState world, ExploredNodeState.StepResult outcome) {
         if (outcome.answeredRead() < 0) {
             return null;
         }
-        int floor = ClusterState.nibble(world.readFloors, outcome.answeredRead());
+        int floor = ModelCheckClusterState.nibble(world.readFloors, outcome.answeredRead());
         return outcome.answeredAt() >= floor
                 ? null
                 : "a linearizable read: read " + outcome.answeredRead() + " is answered at " + outcome.answeredAt()

@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.sim;
 
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -20,10 +20,10 @@ import java.util.function.Function;
 public final class FailingRunShrinker {
     private static final long MILLI = 1_000_000L;
 
-    private final Function<RunSpec, List<String>> runner;
+    private final Function<SimulationRunSpec, List<String>> runner;
     private final Consumer<String> progress;
     private int runs;
-    private RunSpec best;
+    private SimulationRunSpec best;
     private List<String> answer;
 
     /**
@@ -34,7 +34,8 @@ public final class FailingRunShrinker {
      * @param progress receives a line for every smaller run
      * @throws IllegalArgumentException if the run does not fail
      */
-    public FailingRunShrinker(RunSpec failing, Function<RunSpec, List<String>> runner, Consumer<String> progress) {
+    public FailingRunShrinker(
+            SimulationRunSpec failing, Function<SimulationRunSpec, List<String>> runner, Consumer<String> progress) {
         this.runner = runner;
         this.progress = progress;
         this.best = failing;
@@ -45,7 +46,7 @@ public final class FailingRunShrinker {
     }
 
     /** Returns the smallest variant of the run that was found to fail. */
-    public RunSpec shrink() {
+    public SimulationRunSpec shrink() {
         shrinkFaultKinds();
         shrinkDuration();
         shrinkSingleFaults();
@@ -63,7 +64,7 @@ public final class FailingRunShrinker {
         return runs;
     }
 
-    private boolean improves(RunSpec candidate) {
+    private boolean improves(SimulationRunSpec candidate) {
         runs++;
         List<String> tried = runner.apply(candidate);
         if (tried.get(0).isEmpty()) {
@@ -80,8 +81,8 @@ public final class FailingRunShrinker {
         if (best.faults().isEmpty() || improves(best.withFaults(Set.of()))) {
             return;
         }
-        for (FaultKind kind : List.copyOf(best.faults())) {
-            Set<FaultKind> fewer = EnumSet.copyOf(best.faults());
+        for (SimFaultKind kind : List.copyOf(best.faults())) {
+            Set<SimFaultKind> fewer = EnumSet.copyOf(best.faults());
             fewer.remove(kind);
             improves(best.withFaults(fewer));
         }
@@ -91,7 +92,7 @@ public final class FailingRunShrinker {
     private void shrinkDuration() {
         long millis = best.millis();
         if (millis == 0) {
-            millis = RunProfile.draw(new SimWorld(best.seed(), null), best.faults()).faultPhaseNanos / MILLI;
+            millis = SimulationRunProfile.draw(new SimWorld(best.seed(), null), best.faults()).faultPhaseNanos / MILLI;
         }
         while (millis > 1 && improves(best.withMillis(millis / 2))) {
             millis /= 2;

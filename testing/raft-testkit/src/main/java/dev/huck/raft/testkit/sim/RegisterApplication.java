@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.testkit.check.AppliedHistory;
+import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.client.PipeliningClient;
 import dev.huck.raft.testkit.sim.client.RegisterWorkload;
 import dev.huck.raft.testkit.sim.client.RetryingSessionClient;
@@ -9,8 +9,8 @@ import dev.huck.raft.testkit.sim.client.StaleReadClient;
 import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
-import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -23,13 +23,14 @@ import java.util.List;
  * checked.
  */
 final class RegisterApplication implements SimApplication {
-    private final AppliedHistory applied;
+    private final StateMachineSafetyCheck applied;
     private final RegisterWorkload workload;
     private final List<PipeliningClient> clients = new ArrayList<>();
     private final List<RetryingSessionClient> sessionClients = new ArrayList<>();
     private final List<StaleReadClient> readers = new ArrayList<>();
 
-    RegisterApplication(SimWorld world, RunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
+    RegisterApplication(
+            SimWorld world, SimulationRunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
         this.applied = invariants.applied();
         this.workload = new RegisterWorkload(world, profile, applied);
         for (int i = 0; i < profile.clients; i++) {
@@ -44,7 +45,7 @@ final class RegisterApplication implements SimApplication {
     }
 
     @Override
-    public Machine machine(SimProcess process, StateMachineFaults trouble) {
+    public Machine machine(SimProcess process, StateMachineFaultInjector trouble) {
         return new RegisterMachine(applied, trouble, process.host().machineMax());
     }
 

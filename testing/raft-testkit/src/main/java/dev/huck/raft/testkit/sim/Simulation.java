@@ -11,12 +11,12 @@ import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.faults.FaultScheduler;
 import dev.huck.raft.testkit.sim.faults.MinorityOutage;
 import dev.huck.raft.testkit.sim.faults.SimOperator;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
-import dev.huck.raft.testkit.sim.world.NodeFactory;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimNodeFactory;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +57,7 @@ public final class Simulation {
     private static final long MAX_EVENTS = 2_000_000;
 
     private final SimWorld world;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
     private final InvariantChecker invariants;
     private final SimCluster cluster;
     private final SimApplication application;
@@ -75,22 +75,27 @@ public final class Simulation {
      *
      * @param trace receives a readable transcript; null for none
      */
-    public Simulation(RunSpec spec, @Nullable Consumer<String> trace) {
+    public Simulation(SimulationRunSpec spec, @Nullable Consumer<String> trace) {
         this(spec, new RaftNodeFactory(), trace);
     }
 
-    Simulation(RunSpec spec, NodeFactory factory, @Nullable Consumer<String> trace) {
+    Simulation(SimulationRunSpec spec, SimNodeFactory factory, @Nullable Consumer<String> trace) {
         this(spec, factory, Simulation::application, trace);
     }
 
     /** Creates the application of a cluster. */
     interface ApplicationFactory {
-        SimApplication make(SimWorld world, RunProfile profile, InvariantChecker invariants, List<SimHost> hosts);
+        SimApplication make(
+                SimWorld world, SimulationRunProfile profile, InvariantChecker invariants, List<SimHost> hosts);
     }
 
-    Simulation(RunSpec spec, NodeFactory factory, ApplicationFactory applications, @Nullable Consumer<String> trace) {
+    Simulation(
+            SimulationRunSpec spec,
+            SimNodeFactory factory,
+            ApplicationFactory applications,
+            @Nullable Consumer<String> trace) {
         world = new SimWorld(spec.seed(), trace);
-        profile = RunProfile.draw(world, spec.faults());
+        profile = SimulationRunProfile.draw(world, spec.faults());
         chaosNanos =
                 spec.millis() == 0 ? profile.faultPhaseNanos : Math.min(profile.faultPhaseNanos, spec.millis() * MILLI);
         invariants =
@@ -103,12 +108,12 @@ public final class Simulation {
     }
 
     private static SimApplication application(
-            SimWorld world, RunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
+            SimWorld world, SimulationRunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
         if (profile.lists) {
-            return StormApplication.ofLists(world, profile, hosts);
+            return UserStateMachineSimApplication.ofLists(world, profile, hosts);
         }
         return profile.queues
-                ? StormApplication.ofQueues(world, profile, hosts)
+                ? UserStateMachineSimApplication.ofQueues(world, profile, hosts)
                 : new RegisterApplication(world, profile, invariants, hosts);
     }
 
@@ -126,7 +131,7 @@ public final class Simulation {
     }
 
     /** Returns the kinds of faults that occurred. */
-    public Set<FaultKind> kinds() {
+    public Set<SimFaultKind> kinds() {
         return profile.happened();
     }
 
@@ -173,13 +178,13 @@ public final class Simulation {
         while (world.now() < end && world.events() < MAX_EVENTS && world.step()) {}
         if (world.violation() == null
                 && profile.durability != Durability.HIGH
-                && profile.rate(FaultKind.RACK_CUT) > 0
+                && profile.rate(SimFaultKind.RACK_CUT) > 0
                 && cluster.health().isFullyHealthy()
                 && !cluster.corruption()
                         .affectsAnyHost() // The other nodes might have to fetch their lost data from the corrupted
                 // node.
                 && application.prepareForDataLoss()) {
-            profile.happened(FaultKind.RACK_CUT);
+            profile.happened(SimFaultKind.RACK_CUT);
             cluster.cutPowerEverywhere();
         }
     }
@@ -221,9 +226,10 @@ public final class Simulation {
 
     private void heal() {
         faults.stop();
-        isBareQuorum = profile.rate(FaultKind.CORE) > 0 && cluster.bareQuorum().reduceToQuorum(world.random("core"));
+        isBareQuorum =
+                profile.rate(SimFaultKind.CORE) > 0 && cluster.bareQuorum().reduceToQuorum(world.random("core"));
         if (isBareQuorum) {
-            profile.happened(FaultKind.CORE);
+            profile.happened(SimFaultKind.CORE);
         }
         world.trace(-1, isBareQuorum ? "only a bare quorum is healed" : "everything is healed");
         cluster.heal();

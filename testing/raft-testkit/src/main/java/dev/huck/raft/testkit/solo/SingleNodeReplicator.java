@@ -14,7 +14,7 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.node.SnapshotScheduler;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     private final List<LogEntry> entries = new ArrayList<>();
-    private final Environment environment;
+    private final NodeEnvironment environment;
     private @Nullable ReplicatedMachine machine;
     private @Nullable SnapshotScheduler snapshots;
 
-    SingleNodeReplicator(Environment environment) {
+    SingleNodeReplicator(NodeEnvironment environment) {
         this.environment = environment;
     }
 
@@ -64,7 +64,7 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public synchronized void machineRestarted(long appliedIndex, long told) {
+    public synchronized void machineRestarted(long appliedIndex, long restoreIndex) {
         List<LogEntry> again = List.copyOf(entries.subList((int) appliedIndex, entries.size()));
         List<ClientRequest @Nullable []> noRequests = new ArrayList<>();
         again.forEach(entry -> noRequests.add(null));

@@ -4,9 +4,9 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.NoOpDigestChannel;
+import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.node.ClientService;
+import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -26,7 +26,7 @@ public final class SoloNode implements AutoCloseable {
     private static final Options OPTIONS = Options.builder().build();
 
     private final ProductionEnvironment environment;
-    private final ClientService clients;
+    private final ClientServingComponents clients;
     private final ReplicatedMachine machine;
 
     /**
@@ -49,10 +49,10 @@ public final class SoloNode implements AutoCloseable {
                                 + " has a snapshot, but the log of a solo node starts empty: use an empty directory",
                         null);
             }
-            clients = new ClientService(
+            clients = new ClientServingComponents(
                     ProcessResources.of(environment, OPTIONS, new NoOpTransport()), machines, snapshots, this::close);
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
-            machine = clients.open(log, log, new NoOpDigestChannel(1));
+            machine = clients.open(log, log, new NoOpStateDigestChannel(1));
             log.serve(machine);
         } catch (IOException | RuntimeException e) {
             environment.close();

@@ -3,9 +3,9 @@ package dev.huck.raft.testkit.storm;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.testkit.sim.SimulationResult;
-import dev.huck.raft.testkit.sim.StormRun;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.UserStateMachineSimSetup;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class Storm {
     private final int count;
     private final int stateEvery;
     private final boolean comparesStates;
-    private final Set<FaultKind> faults;
+    private final Set<SimFaultKind> faults;
 
     private Storm(
             Supplier<? extends Machine> machines,
@@ -64,7 +64,7 @@ public final class Storm {
             int count,
             int stateEvery,
             boolean comparesStates,
-            Set<FaultKind> faults) {
+            Set<SimFaultKind> faults) {
         this.machines = machines;
         this.commands = commands;
         this.programs = programs;
@@ -82,7 +82,7 @@ public final class Storm {
      * @return the storm; {@link #commands} or {@link #programs} must also be called
      */
     public static Storm of(Supplier<? extends Machine> machines) {
-        return new Storm(machines, null, null, 1, 100, 16, true, FaultKind.all());
+        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all());
     }
 
     /**
@@ -153,9 +153,9 @@ public final class Storm {
      * @return the storm
      */
     public Storm without(String... kinds) {
-        Set<FaultKind> left = EnumSet.copyOf(faults);
+        Set<SimFaultKind> left = EnumSet.copyOf(faults);
         for (String kind : kinds) {
-            left.remove(FaultKind.of(kind));
+            left.remove(SimFaultKind.of(kind));
         }
         return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left);
     }
@@ -167,9 +167,9 @@ public final class Storm {
      * @return the storm
      */
     public Storm only(String... kinds) {
-        Set<FaultKind> left = EnumSet.noneOf(FaultKind.class);
+        Set<SimFaultKind> left = EnumSet.noneOf(SimFaultKind.class);
         for (String kind : kinds) {
-            left.add(FaultKind.of(kind));
+            left.add(SimFaultKind.of(kind));
         }
         return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left);
     }
@@ -205,12 +205,12 @@ public final class Storm {
         if (commands == null && programs == null) {
             throw new IllegalStateException("call commands(…) or programs(…) before you run a storm");
         }
-        return new StormRun(
+        return new UserStateMachineSimSetup(
                         machines,
                         commands,
                         programs == null ? random -> List.of() : programs,
                         stateEvery,
                         comparesStates)
-                .run(RunSpec.of(seed).withFaults(faults), trace);
+                .run(SimulationRunSpec.of(seed).withFaults(faults), trace);
     }
 }

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.consensus.invariant.CommittedLog;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
-import dev.huck.raft.testkit.check.ClientOperation.OperationType;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ExactlyOnceCheckTest {
     private final List<String> found = new ArrayList<>();
-    private final ViolationReporter report = (invariant, message) -> found.add(invariant);
+    private final InvariantViolationReporter report = (invariant, message) -> found.add(invariant);
 
     /**
      * Runs the check on a session whose operations have the ids 1, 2, 3, … and on a log with the given ids, in the
@@ -21,15 +21,15 @@ class ExactlyOnceCheckTest {
      */
     private void check(List<OperationOutcome> outcomes, long... log) {
         CommittedLog committed = new CommittedLog();
-        AppliedHistory history = new AppliedHistory(report, committed);
+        StateMachineSafetyCheck history = new StateMachineSafetyCheck(report, committed);
         for (int i = 0; i < log.length; i++) {
             committed.add(i + 1, 1);
-            history.applied(i, AppliedHistory.position(i + 1, 0), log[i], i);
+            history.applied(i, StateMachineSafetyCheck.position(i + 1, 0), log[i], i);
         }
-        List<ClientOperation> numbered = new ArrayList<>();
+        List<SimClientOperation> numbered = new ArrayList<>();
         for (OperationOutcome outcome : outcomes) {
-            ClientOperation operation =
-                    new ClientOperation(numbered.size() + 1, 1, OperationType.INCR, 0, 0, Consistency.HIGH, 0);
+            SimClientOperation operation =
+                    new SimClientOperation(numbered.size() + 1, 1, OperationType.INCR, 0, 0, Consistency.HIGH, 0);
             operation.outcome = outcome;
             numbered.add(operation);
         }

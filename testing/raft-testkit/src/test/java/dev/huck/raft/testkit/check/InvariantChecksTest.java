@@ -12,18 +12,18 @@ import dev.huck.raft.core.consensus.invariant.CommittedLog;
 import dev.huck.raft.core.consensus.invariant.CommittedTruncationCheck;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.ElectionSafety;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.LeaderCompleteness;
-import dev.huck.raft.core.consensus.invariant.MonotonicityCheck;
 import dev.huck.raft.core.consensus.invariant.QuorumCounter;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.TermAndIndexMonotonicityCheck;
 import dev.huck.raft.core.consensus.invariant.VoteOncePerTerm;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
-import dev.huck.raft.testkit.check.ClientOperation.OperationType;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class InvariantChecksTest {
     private final List<String> found = new ArrayList<>();
-    private final ViolationReporter report = (invariant, message) -> found.add(invariant);
+    private final InvariantViolationReporter report = (invariant, message) -> found.add(invariant);
     private final CommittedLog committed = new CommittedLog();
 
     /** A fake consensus core with the given state. */
@@ -96,7 +96,7 @@ class InvariantChecksTest {
 
     @Test
     void decreasingTermIsDetected() {
-        MonotonicityCheck check = new MonotonicityCheck(report);
+        TermAndIndexMonotonicityCheck check = new TermAndIndexMonotonicityCheck(report);
         check.observe(core(1, Role.FOLLOWER, 5, 0));
         expectNothing();
         check.observe(core(1, Role.FOLLOWER, 4, 0));
@@ -105,7 +105,7 @@ class InvariantChecksTest {
 
     @Test
     void commitIndexBeyondEndOfLogIsDetected() {
-        new MonotonicityCheck(report).observe(core(1, Role.FOLLOWER, 5, 2, 5));
+        new TermAndIndexMonotonicityCheck(report).observe(core(1, Role.FOLLOWER, 5, 2, 5));
         expect("monotonic progress");
     }
 
@@ -235,7 +235,7 @@ class InvariantChecksTest {
     @Test
     void commandAppliedTwiceIsDetected() {
         committed.add(1, 1);
-        AppliedHistory check = new AppliedHistory(report, committed);
+        StateMachineSafetyCheck check = new StateMachineSafetyCheck(report, committed);
         check.applied(0, at(1, 0), 7, 100);
         check.applied(0, at(1, 0), 7, 100);
         expectNothing();
@@ -246,7 +246,7 @@ class InvariantChecksTest {
     @Test
     void differentCommandAppliedAtSamePositionIsDetected() {
         committed.add(1, 1);
-        AppliedHistory check = new AppliedHistory(report, committed);
+        StateMachineSafetyCheck check = new StateMachineSafetyCheck(report, committed);
         check.applied(0, at(1, 0), 7, 100);
         check.applied(0, at(1, 0), 8, 101);
         expect("state machine safety");
@@ -254,14 +254,14 @@ class InvariantChecksTest {
 
     @Test
     void commandAppliedBeforeCommitIsDetected() {
-        new AppliedHistory(report, committed).applied(0, at(1, 0), 7, 100);
+        new StateMachineSafetyCheck(report, committed).applied(0, at(1, 0), 7, 100);
         expect("apply only what is committed");
     }
 
     @Test
     void snapshotWithWrongStateIsDetected() {
         committed.add(1, 1);
-        AppliedHistory check = new AppliedHistory(report, committed);
+        StateMachineSafetyCheck check = new StateMachineSafetyCheck(report, committed);
         check.applied(0, at(1, 0), 7, 100);
         check.restored(1, 100);
         expectNothing();
@@ -272,7 +272,7 @@ class InvariantChecksTest {
     @Test
     void readOlderThanEarlierReplyIsDetected() {
         RealTimeOrderCheck check = new RealTimeOrderCheck(report);
-        ClientOperation write = done(1, 1, OperationType.SET, check.highestSeen(), at(4, 0), 1);
+        SimClientOperation write = done(1, 1, OperationType.SET, check.highestSeen(), at(4, 0), 1);
         check.answered(write);
         check.answered(done(2, 2, OperationType.GET, check.highestSeen(), at(4, 0), 1));
         expectNothing();
@@ -291,7 +291,7 @@ class InvariantChecksTest {
     @Test
     void readOlderThanItsStalenessBoundIsDetected() {
         RealTimeOrderCheck check = new RealTimeOrderCheck(report);
-        ClientOperation write = done(1, 1, OperationType.SET, 0, at(4, 0), 1);
+        SimClientOperation write = done(1, 1, OperationType.SET, 0, at(4, 0), 1);
         write.returned = 1000;
         check.answered(write);
         check.answered(low(2, check.minPosition(Consistency.LOW, 999, 0), at(3, 0)));
@@ -313,10 +313,10 @@ class InvariantChecksTest {
     void unansweredWriteAppliedAfterLaterWriteOfItsConnectionIsDetected() {
         CommittedLog log = new CommittedLog();
         log.add(1, 1);
-        AppliedHistory applied = new AppliedHistory(report, log);
+        StateMachineSafetyCheck applied = new StateMachineSafetyCheck(report, log);
         applied.applied(0, at(1, 0), 2, 1);
         applied.applied(1, at(1, 1), 1, 2);
-        ClientOperation unknown = new ClientOperation(1, 1, OperationType.SET, 0, 0, Consistency.HIGH, 0);
+        SimClientOperation unknown = new SimClientOperation(1, 1, OperationType.SET, 0, 0, Consistency.HIGH, 0);
         unknown.outcome = OperationOutcome.UNKNOWN;
         new ConnectionOrderCheck(report, applied)
                 .check(List.of(unknown, done(2, 1, OperationType.SET, 0, at(1, 0), 2)));
@@ -325,9 +325,9 @@ class InvariantChecksTest {
 
     @Test
     void readThatSeesLaterWriteOfItsConnectionIsDetected() {
-        AppliedHistory applied = applied(1L);
-        ClientOperation read = done(2, 1, OperationType.GET, 0, at(1, 0), 1);
-        ClientOperation write = done(1, 1, OperationType.SET, 0, at(1, 0), 1);
+        StateMachineSafetyCheck applied = applied(1L);
+        SimClientOperation read = done(2, 1, OperationType.GET, 0, at(1, 0), 1);
+        SimClientOperation write = done(1, 1, OperationType.SET, 0, at(1, 0), 1);
         new ConnectionOrderCheck(report, applied).check(List.of(write, read));
         expectNothing();
         new ConnectionOrderCheck(report, applied).check(List.of(read, write));
@@ -343,7 +343,7 @@ class InvariantChecksTest {
 
     @Test
     void lostAcknowledgedWriteAndAppliedRefusedWriteAreDetected() {
-        ClientOperation refused = new ClientOperation(1, 1, OperationType.SET, 0, 0, Consistency.HIGH, 0);
+        SimClientOperation refused = new SimClientOperation(1, 1, OperationType.SET, 0, 0, Consistency.HIGH, 0);
         refused.outcome = OperationOutcome.REFUSED;
         new WriteOutcomeCheck(report, applied(1L)).check(List.of(refused));
         expect("refused writes are never applied");
@@ -353,40 +353,40 @@ class InvariantChecksTest {
 
     @Test
     void replyWithWrongValueIsDetected() {
-        AppliedHistory applied = applied(1L);
-        ClientOperation write = done(1, 1, OperationType.SET, 0, at(1, 0), 1);
+        StateMachineSafetyCheck applied = applied(1L);
+        SimClientOperation write = done(1, 1, OperationType.SET, 0, at(1, 0), 1);
         new ReplyValueCheck(report, applied).check(List.of(write, done(2, 2, OperationType.GET, 0, at(1, 0), 1)));
         expectNothing();
         new ReplyValueCheck(report, applied).check(List.of(write, done(2, 2, OperationType.GET, 0, at(1, 0), 5)));
         expect("values");
     }
 
-    private AppliedHistory applied(long command) {
+    private StateMachineSafetyCheck applied(long command) {
         CommittedLog log = new CommittedLog();
         log.add(1, 1);
-        AppliedHistory history = new AppliedHistory(report, log);
+        StateMachineSafetyCheck history = new StateMachineSafetyCheck(report, log);
         history.applied(0, at(1, 0), command, 1);
         return history;
     }
 
-    private static ClientOperation done(
+    private static SimClientOperation done(
             long id, int connection, OperationType kind, long floor, long position, long value) {
-        ClientOperation operation = new ClientOperation(id, connection, kind, 0, 0, Consistency.HIGH, floor);
+        SimClientOperation operation = new SimClientOperation(id, connection, kind, 0, 0, Consistency.HIGH, floor);
         operation.outcome = OperationOutcome.DONE;
         operation.position = position;
         operation.value = value;
         return operation;
     }
 
-    private static ClientOperation low(long id, long floor, long position) {
-        ClientOperation operation = new ClientOperation(id, 2, OperationType.GET, 0, 0, Consistency.LOW, floor);
+    private static SimClientOperation low(long id, long floor, long position) {
+        SimClientOperation operation = new SimClientOperation(id, 2, OperationType.GET, 0, 0, Consistency.LOW, floor);
         operation.outcome = OperationOutcome.DONE;
         operation.position = position;
         return operation;
     }
 
     private static long at(long index, int ordinal) {
-        return AppliedHistory.position(index, ordinal);
+        return StateMachineSafetyCheck.position(index, ordinal);
     }
 
     private static LogEntry entry(long index, long term, String content) {

@@ -17,7 +17,7 @@ class LeaderStepDownCheckTest {
     private final LeaderStepDownCheck contact =
             new LeaderStepDownCheck((invariant, message) -> violations.add(invariant), 1_000);
 
-    private record FakeCore(Role role, long term, Configuration configuration) implements StubCoreView {
+    private record FakeCore(Role role, long term, Configuration configuration) implements StubConsensusView {
         @Override
         public long storeId() {
             return 1;

@@ -11,7 +11,7 @@ class LeaseSafetyCheckTest {
     private final List<String> violations = new ArrayList<>();
     private final LeaseSafetyCheck leases = new LeaseSafetyCheck((invariant, message) -> violations.add(invariant));
 
-    private record FakeCore(long storeId, Role role, long term, long leaseUntil) implements StubCoreView {
+    private record FakeCore(long storeId, Role role, long term, long leaseUntil) implements StubConsensusView {
         @Override
         public boolean hasLease(long now) {
             return now < leaseUntil;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
-import dev.huck.raft.core.consensus.invariant.MemoryLimitsCheck;
+import dev.huck.raft.core.consensus.invariant.ConsensusMemoryLimitsCheck;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.SessionLimits;
@@ -23,11 +23,11 @@ class MemoryLimitChecksTest {
     private static final SessionLimits SESSIONS = new SessionLimits(1, 2, 100, 600);
 
     private final List<String> found = new ArrayList<>();
-    private final ViolationReporter report = (invariant, message) -> found.add(message);
-    private final MemoryLimitsCheck cores = new MemoryLimitsCheck(report, LIMITS);
+    private final InvariantViolationReporter report = (invariant, message) -> found.add(message);
+    private final ConsensusMemoryLimitsCheck cores = new ConsensusMemoryLimitsCheck(report, LIMITS);
     private final NodeMemoryCheck clients = new NodeMemoryCheck(report, 8_000, LIMITS, SESSIONS);
 
-    private record FakeCore() implements StubCoreView {
+    private record FakeCore() implements StubConsensusView {
         @Override
         public long storeId() {
             return 1;
@@ -59,8 +59,9 @@ class MemoryLimitChecksTest {
             return 0;
         }
 
-        FakeNodeView(long commands, long forwarded, int heldBack, int sessions, long bytes, long anew, long early) {
-            this(commands, forwarded, heldBack, sessions, bytes, anew, early, new InboundBytes(0, 0, 0));
+        FakeNodeView(
+                long commands, long forwarded, int heldBack, int sessions, long bytes, long recomputed, long early) {
+            this(commands, forwarded, heldBack, sessions, bytes, recomputed, early, new InboundBytes(0, 0, 0));
         }
 
         static FakeNodeView reachedBy(long repeated, long forwarded, long control) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PartialConnectivityTest {
     private static final Path DOCUMENT = Path.of("tables/partial-connectivity.md");
     private static final int SEEDS = 5;
-    private static final long TEN_TIMEOUTS = 10 * TimedCoreCluster.TIMEOUT;
+    private static final long TEN_TIMEOUTS = 10 * VirtualTimeRaftCluster.TIMEOUT;
 
     /** A partial partition from the literature, with its old leader; nodes are numbered from 1. */
     private record PartitionScenario(String name, int nodes, int leader, String links, boolean staleHub) {}
@@ -44,7 +44,9 @@ class PartialConnectivityTest {
     private record ScenarioResult(int led, long slowest, int maxLeaderChanges) {
         String row() {
             return led + "/" + SEEDS + " | "
-                    + (led == 0 ? "–" : String.format(Locale.ROOT, "%.1f", (double) slowest / TimedCoreCluster.TIMEOUT))
+                    + (led == 0
+                            ? "–"
+                            : String.format(Locale.ROOT, "%.1f", (double) slowest / VirtualTimeRaftCluster.TIMEOUT))
                     + " | " + (led == 0 ? "–" : String.valueOf(maxLeaderChanges));
         }
     }
@@ -54,13 +56,13 @@ class PartialConnectivityTest {
         long slowest = 0;
         int maxLeaderChanges = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
-            TimedCoreCluster cores = new TimedCoreCluster(nodes, seed);
+            VirtualTimeRaftCluster cores = new VirtualTimeRaftCluster(nodes, seed);
             cores.elect(leader);
             if (staleHub) {
                 // Node 3 misses a write; then the leader is gone, and only node 3 reaches a majority.
                 cores.links(ConnectivityGraph.of(nodes, "1-2 1-4 1-5 2-4 2-5 4-5"));
                 cores.propose(leader);
-                cores.run(TimedCoreCluster.TIMEOUT / 4);
+                cores.run(VirtualTimeRaftCluster.TIMEOUT / 4);
             }
             cores.links(links);
             cores.leaderChanges();
@@ -68,7 +70,7 @@ class PartialConnectivityTest {
             long took = cores.runUntilLed(TEN_TIMEOUTS);
             cores.leaderChanges();
             if (took >= 0) {
-                cores.run(20 * TimedCoreCluster.TIMEOUT);
+                cores.run(20 * VirtualTimeRaftCluster.TIMEOUT);
                 if (cores.commits()) {
                     led++;
                     slowest = Math.max(slowest, took);
@@ -148,15 +150,15 @@ class PartialConnectivityTest {
     @Test
     void aNodeThatWasCutOffAndReturnsCausesNoElection() {
         for (int seed = 1; seed <= 100; seed++) {
-            TimedCoreCluster cores = new TimedCoreCluster(5, seed);
+            VirtualTimeRaftCluster cores = new VirtualTimeRaftCluster(5, seed);
             cores.elect(0);
             long term = cores.highestTerm();
             cores.links(ConnectivityGraph.of(5, "1-2 1-3 1-4 2-3 2-4 3-4"));
-            cores.run(10 * TimedCoreCluster.TIMEOUT);
+            cores.run(10 * VirtualTimeRaftCluster.TIMEOUT);
             cores.propose(0);
             cores.links(ConnectivityGraph.all(5));
             cores.leaderChanges();
-            cores.run(10 * TimedCoreCluster.TIMEOUT);
+            cores.run(10 * VirtualTimeRaftCluster.TIMEOUT);
             int at = seed;
             assertEquals(0, cores.leaderChanges(), () -> "seed " + at);
             assertEquals(term, cores.highestTerm(), () -> "seed " + at);
@@ -170,12 +172,12 @@ class PartialConnectivityTest {
         long slowest = 0;
         int runs = 0;
         for (int seed = 1; seed <= 50; seed++) {
-            TimedCoreCluster cores = new TimedCoreCluster(5, seed);
-            cores.run(5 * TimedCoreCluster.TIMEOUT);
+            VirtualTimeRaftCluster cores = new VirtualTimeRaftCluster(5, seed);
+            cores.run(5 * VirtualTimeRaftCluster.TIMEOUT);
             cores.links(graphs.get(seed % graphs.size()));
-            cores.run(5 * TimedCoreCluster.TIMEOUT);
+            cores.run(5 * VirtualTimeRaftCluster.TIMEOUT);
             cores.links(ConnectivityGraph.of(5, "1-2 3-4"));
-            cores.run((seed % 7) * TimedCoreCluster.TIMEOUT);
+            cores.run((seed % 7) * VirtualTimeRaftCluster.TIMEOUT);
             cores.links(ConnectivityGraph.all(5));
             long took = cores.runUntilLed(TEN_TIMEOUTS);
             int at = seed;
@@ -187,6 +189,6 @@ class PartialConnectivityTest {
                 Locale.ROOT,
                 "healed %d times, a leader within %.2f election timeouts each time%n",
                 runs,
-                (double) slowest / TimedCoreCluster.TIMEOUT);
+                (double) slowest / VirtualTimeRaftCluster.TIMEOUT);
     }
 }

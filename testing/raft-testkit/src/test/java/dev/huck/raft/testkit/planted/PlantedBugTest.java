@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,8 +58,9 @@ class PlantedBugTest {
     @Test
     void plantedBugTakesEffectInItsOwnClassLoader() throws IOException {
         PlantedBugRunner run = new PlantedBugRunner(Path.of(System.getProperty("huck.home")), 1, System.out);
-        String violation =
-                run.plant("vote-not-persisted").run(RunSpec.of(1), null).get(0);
+        String violation = run.plant("vote-not-persisted")
+                .run(SimulationRunSpec.of(1), null)
+                .get(0);
         assertTrue(violation.contains("votes are durable"), violation);
     }
 

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class ModelCheckerTest {
 
-    private static ModelChecker.SearchResult search(SearchBounds bounds) {
+    private static ModelChecker.SearchResult search(ModelCheckBounds bounds) {
         ModelChecker.SearchResult result = new ModelChecker(bounds).run((depth, states, transitions, ofNodes) -> {});
         System.out.println(bounds + "\n  " + result.line());
         return result;
     }
 
-    private static SearchBounds bounds(int terms, int crashes, int messages, boolean asynchronous, int[] features) {
-        return new SearchBounds(
+    private static ModelCheckBounds bounds(int terms, int crashes, int messages, boolean asynchronous, int[] features) {
+        return new ModelCheckBounds(
                 3,
                 3,
                 terms,
@@ -45,7 +45,7 @@ class ModelCheckerTest {
                 0);
     }
 
-    private static void assertCompleteWithoutViolation(SearchBounds bounds, int minStates) {
+    private static void assertCompleteWithoutViolation(ModelCheckBounds bounds, int minStates) {
         ModelChecker.SearchResult result = search(bounds);
         assertNull(result.violation(), () -> String.join("\n", result.transcript()));
         assertTrue(result.complete());
@@ -85,7 +85,7 @@ class ModelCheckerTest {
 
     @Test
     void searchWithSameBoundsIsDeterministic() {
-        SearchBounds bounds = bounds(1, 1, 2, false, new int[] {0, 0, 0, 0});
+        ModelCheckBounds bounds = bounds(1, 1, 2, false, new int[] {0, 0, 0, 0});
         assertEquals(search(bounds), search(bounds));
     }
 
@@ -97,11 +97,11 @@ class ModelCheckerTest {
     void everyFieldListedInStateTokenizerExists() throws ClassNotFoundException {
         List<String> missing = new ArrayList<>();
         for (Set<String> names : List.of(
-                StateTokenizer.IGNORED,
-                StateTokenizer.LOCAL,
-                StateTokenizer.ROUNDS,
-                StateTokenizer.STREAMS,
-                StateTokenizer.WRITES)) {
+                ModelCheckStateTokenizer.IGNORED,
+                ModelCheckStateTokenizer.LOCAL,
+                ModelCheckStateTokenizer.ROUNDS,
+                ModelCheckStateTokenizer.STREAMS,
+                ModelCheckStateTokenizer.WRITES)) {
             for (String name : new TreeSet<>(names)) {
                 if (!exists(name)) {
                     missing.add(name);

@@ -6,8 +6,8 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -32,16 +32,16 @@ final class BootstrapSimulation {
     private static final long FAULT_PHASE_NANOS = 12_000 * MILLI;
     private static final double MEAN_PAUSE = 5_000;
     private static final long TIMEOUT_NANOS = 60_000 * MILLI;
-    private static final Set<FaultKind> FAULTS = EnumSet.of(
-            FaultKind.LOSS,
-            FaultKind.DELAY,
-            FaultKind.DUPLICATE,
-            FaultKind.REORDER,
-            FaultKind.REPLAY,
-            FaultKind.POWER_CUT,
-            FaultKind.CRASH_AGAIN,
-            FaultKind.DRIFT,
-            FaultKind.LATE_TIMERS);
+    private static final Set<SimFaultKind> FAULTS = EnumSet.of(
+            SimFaultKind.LOSS,
+            SimFaultKind.DELAY,
+            SimFaultKind.DUPLICATE,
+            SimFaultKind.REORDER,
+            SimFaultKind.REPLAY,
+            SimFaultKind.POWER_CUT,
+            SimFaultKind.CRASH_AGAIN,
+            SimFaultKind.DRIFT,
+            SimFaultKind.LATE_TIMERS);
 
     private final SimWorld world;
     private final SimRandom random;
@@ -61,14 +61,14 @@ final class BootstrapSimulation {
         expect = random.chance(0.6) ? 3 : 2 + random.nextInt(4);
         int nodes = expect + random.nextInt(expect);
         spare = 2 * expect - 1 - nodes;
-        RunProfile profile = RunProfile.draw(world, FAULTS);
+        SimulationRunProfile profile = SimulationRunProfile.draw(world, FAULTS);
         profile.voters = nodes;
         profile.spares = 0;
         profile.clients = 0;
         profile.readers = 0;
         profile.lists = false;
         profile.queues = false;
-        profile.rate(FaultKind.PAUSE, MEAN_PAUSE); // The rate tells the invariant checks to expect pauses.
+        profile.rate(SimFaultKind.PAUSE, MEAN_PAUSE); // The rate tells the invariant checks to expect pauses.
         isDurable = profile.durability == Durability.HIGH;
         InvariantChecker invariants =
                 new InvariantChecker(world, profile.durability, profile.syncWindow(), profile.isDriftWithinBound());

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
-import dev.huck.raft.testkit.sim.world.IoModel;
 import dev.huck.raft.testkit.sim.world.SimDisk;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimIoModel;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
@@ -65,10 +65,10 @@ class CopiedDataDirectoryTest {
         CopyScenario(long seed, CopyMoment moment) {
             this.seed = seed;
             this.moment = moment;
-            Set<FaultKind> faults =
-                    EnumSet.of(FaultKind.DELAY, FaultKind.DUPLICATE, FaultKind.REORDER, FaultKind.DRIFT);
+            Set<SimFaultKind> faults =
+                    EnumSet.of(SimFaultKind.DELAY, SimFaultKind.DUPLICATE, SimFaultKind.REORDER, SimFaultKind.DRIFT);
             simulation = new Simulation(
-                    RunSpec.of(seed).withFaults(faults),
+                    SimulationRunSpec.of(seed).withFaults(faults),
                     new RaftNodeFactory(),
                     (in, profile, invariants, machines) -> {
                         world = in;
@@ -116,7 +116,7 @@ class CopiedDataDirectoryTest {
         }
 
         private static NodeRecord record(SimDisk disk) {
-            try (NodeFile file = NodeFile.open(disk.copy().mount(new IoCrashInjector(() -> {}), IoModel.NONE))) {
+            try (NodeFile file = NodeFile.open(disk.copy().mount(new IoCrashInjector(() -> {}), SimIoModel.NONE))) {
                 return Objects.requireNonNull(file.record());
             } catch (IOException e) {
                 throw new AssertionError(e);

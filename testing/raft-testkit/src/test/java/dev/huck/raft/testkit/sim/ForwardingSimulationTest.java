@@ -3,8 +3,8 @@ package dev.huck.raft.testkit.sim;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -20,10 +20,11 @@ class ForwardingSimulationTest {
     private static final int RUNS = 5;
     private static final int TRIED = 40;
 
-    private static void run(Set<FaultKind> faults, long from) {
+    private static void run(Set<SimFaultKind> faults, long from) {
         int forwarding = 0;
         for (long seed = from; forwarding < RUNS; seed++) {
-            RunSpec run = RunSpec.of(seed).withFaults(faults).withMillis(5_000);
+            SimulationRunSpec run =
+                    SimulationRunSpec.of(seed).withFaults(faults).withMillis(5_000);
             boolean[] forwards = {false};
             SimulationResult outcome =
                     new Simulation(run, line -> forwards[0] |= line.contains("commands are forwarded")).run();
@@ -37,18 +38,18 @@ class ForwardingSimulationTest {
     void forwardedCommandGetsItsOwnReplyAndAppliesOnceDespiteNetworkFaults() {
         run(
                 EnumSet.of(
-                        FaultKind.LOSS,
-                        FaultKind.DUPLICATE,
-                        FaultKind.REORDER,
-                        FaultKind.REPLAY,
-                        FaultKind.DELAY,
-                        FaultKind.PARTITION),
+                        SimFaultKind.LOSS,
+                        SimFaultKind.DUPLICATE,
+                        SimFaultKind.REORDER,
+                        SimFaultKind.REPLAY,
+                        SimFaultKind.DELAY,
+                        SimFaultKind.PARTITION),
                 1);
     }
 
     @Test
     void forwardedCommandIsRefusedOnlyIfNeverAppendedDespiteLeaderChanges() {
-        run(EnumSet.of(FaultKind.TRANSFER, FaultKind.GHOSTS, FaultKind.PAUSE, FaultKind.RESTART), 1_000);
+        run(EnumSet.of(SimFaultKind.TRANSFER, SimFaultKind.GHOSTS, SimFaultKind.PAUSE, SimFaultKind.RESTART), 1_000);
     }
 
     /** A follower finds in the log the outcome of a forwarded write whose leader died before replying. */

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -26,12 +26,12 @@ final class LeaderKillSimulation {
     private final List<String> unknown = new ArrayList<>();
     private int deaths;
     private SimWorld world;
-    private RunProfile profile;
+    private SimulationRunProfile profile;
     private List<SimHost> hosts;
 
     LeaderKillSimulation(long seed) {
         simulation = new Simulation(
-                RunSpec.of(seed).withFaults(Set.of()),
+                SimulationRunSpec.of(seed).withFaults(Set.of()),
                 new RaftNodeFactory(),
                 (in, drawn, invariants, machines) -> {
                     world = in;

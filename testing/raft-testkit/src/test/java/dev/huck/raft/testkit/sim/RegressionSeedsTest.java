@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ class RegressionSeedsTest {
     @MethodSource("runs")
     void runThatOnceFoundABugPasses(String run) {
         assertNull(
-                new Simulation(RunSpec.parse(run), null).run().violation(),
+                new Simulation(SimulationRunSpec.parse(run), null).run().violation(),
                 () -> "replay it: bin/huck-sim " + run + " --trace");
     }
 }

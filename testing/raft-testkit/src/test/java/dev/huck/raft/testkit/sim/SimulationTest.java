@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ class SimulationTest {
     static void run() {
         LongStream.rangeClosed(1, SEEDS)
                 .parallel()
-                .mapToObj(seed -> new Simulation(RunSpec.of(seed), null).run())
+                .mapToObj(seed -> new Simulation(SimulationRunSpec.of(seed), null).run())
                 .forEachOrdered(OUTCOMES::add);
     }
 
@@ -62,13 +62,13 @@ class SimulationTest {
     @ValueSource(longs = {1, 7, 23})
     void sameSeedGivesTheSameEvents(long seed) {
         SimulationResult first = OUTCOMES.get((int) seed - 1);
-        assertEquals(first, new Simulation(RunSpec.of(seed), null).run());
+        assertEquals(first, new Simulation(SimulationRunSpec.of(seed), null).run());
     }
 
     @Test
     void tracingARunDoesNotChangeIt() {
         List<String> lines = new ArrayList<>();
-        assertEquals(OUTCOMES.get(2), new Simulation(RunSpec.of(3), lines::add).run());
+        assertEquals(OUTCOMES.get(2), new Simulation(SimulationRunSpec.of(3), lines::add).run());
         assertTrue(lines.size() > 1_000, () -> "lines " + lines.size());
     }
 

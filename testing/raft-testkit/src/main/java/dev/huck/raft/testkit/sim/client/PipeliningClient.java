@@ -2,10 +2,10 @@ package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.testkit.check.ClientOperation;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimReply;
@@ -25,22 +25,22 @@ public final class PipeliningClient extends ReconnectingClient {
     private static final int MAX_OUTSTANDING = 24;
 
     /** The placeholder, among the outstanding operations, for a command that changes the connection's read settings. */
-    private static final ClientOperation SETTING =
-            new ClientOperation(0, 0, ClientOperation.OperationType.GET, 0, 0, Consistency.LOW, 0);
+    private static final SimClientOperation SETTING =
+            new SimClientOperation(0, 0, SimClientOperation.OperationType.GET, 0, 0, Consistency.LOW, 0);
 
     private final RegisterWorkload workload;
-    private final RunProfile profile;
-    private final Deque<ClientOperation> outstanding = new ArrayDeque<>();
+    private final SimulationRunProfile profile;
+    private final Deque<SimClientOperation> outstanding = new ArrayDeque<>();
     private int connectionNumber;
     /** The connection's read settings; null for the node's default. */
-    private @Nullable ReadSettings reading;
+    private @Nullable ReadConsistencySettings reading;
 
     private boolean isFinishing;
     private boolean finished;
     private long finalOperation;
 
     public PipeliningClient(
-            SimWorld world, List<SimHost> hosts, RegisterWorkload workload, RunProfile profile, int number) {
+            SimWorld world, List<SimHost> hosts, RegisterWorkload workload, SimulationRunProfile profile, int number) {
         super(world, hosts, "client " + number, number, world.random("client " + number));
         this.workload = workload;
         this.profile = profile;
@@ -80,7 +80,7 @@ public final class PipeliningClient extends ReconnectingClient {
             scheduleSoon();
             return;
         }
-        ClientOperation oldest = oldest();
+        SimClientOperation oldest = oldest();
         if (oldest != null && world.now() - oldest.invoked > REPLY_TIMEOUT_NANOS) {
             world.trace(-1, name + " gives up on " + oldest);
             disconnect();
@@ -100,8 +100,8 @@ public final class PipeliningClient extends ReconnectingClient {
         schedule(MILLI + random.exponential(profile.thinkNanos));
     }
 
-    private @Nullable ClientOperation oldest() {
-        for (ClientOperation operation : outstanding) {
+    private @Nullable SimClientOperation oldest() {
+        for (SimClientOperation operation : outstanding) {
             if (operation != SETTING) {
                 return operation;
             }
@@ -113,13 +113,13 @@ public final class PipeliningClient extends ReconnectingClient {
         List<Command> commands = new ArrayList<>();
         long first = 0;
         if (!isFinishing && random.chance(profile.readSettingsChangeRate)) {
-            ReadSettings next = ReadSettings.draw(random, workload.highestSeen());
+            ReadConsistencySettings next = ReadConsistencySettings.draw(random, workload.highestSeen());
             reading = next;
             outstanding.add(SETTING);
             commands.add(next.command());
         }
         for (int i = 0; i < count; i++) {
-            ClientOperation operation =
+            SimClientOperation operation =
                     isFinishing ? workload.nextWrite(connectionNumber) : workload.next(connectionNumber, reading);
             if (i == 0) {
                 first = operation.id;
@@ -144,7 +144,7 @@ public final class PipeliningClient extends ReconnectingClient {
         String redirect = null;
         boolean refused = false;
         for (SimReply reply : replies) {
-            ClientOperation operation = outstanding.poll();
+            SimClientOperation operation = outstanding.poll();
             if (operation == null) {
                 world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
@@ -185,7 +185,7 @@ public final class PipeliningClient extends ReconnectingClient {
     @Override
     void onDisconnected() {
         reading = null;
-        for (ClientOperation operation : outstanding) {
+        for (SimClientOperation operation : outstanding) {
             if (operation != SETTING) {
                 operation.outcome = OperationOutcome.UNKNOWN;
             }

@@ -1,22 +1,22 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.testkit.check.AppliedHistory;
-import dev.huck.raft.testkit.check.ClientOperation;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
-import dev.huck.raft.testkit.check.ClientOperation.OperationType;
 import dev.huck.raft.testkit.check.ConnectionOrderCheck;
 import dev.huck.raft.testkit.check.ExactlyOnceCheck;
 import dev.huck.raft.testkit.check.RealTimeOrderCheck;
 import dev.huck.raft.testkit.check.ReplyValueCheck;
+import dev.huck.raft.testkit.check.SimClientOperation;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
+import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.check.WriteOutcomeCheck;
 import dev.huck.raft.testkit.linear.Linearizability;
 import dev.huck.raft.testkit.linear.Linearizability.Verdict;
 import dev.huck.raft.testkit.linear.Model;
 import dev.huck.raft.testkit.linear.Operation;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimReply;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -35,17 +35,17 @@ public final class RegisterWorkload {
     private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE) ");
 
     private final SimWorld world;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
     private final SimRandom random;
-    private final AppliedHistory applied;
+    private final StateMachineSafetyCheck applied;
     private final RealTimeOrderCheck realTime;
-    private final List<ClientOperation> operations = new ArrayList<>();
-    private final List<List<ClientOperation>> sessions = new ArrayList<>();
+    private final List<SimClientOperation> operations = new ArrayList<>();
+    private final List<List<SimClientOperation>> sessions = new ArrayList<>();
     private int done;
     private int connections;
     private boolean closed;
 
-    public RegisterWorkload(SimWorld world, RunProfile profile, AppliedHistory applied) {
+    public RegisterWorkload(SimWorld world, SimulationRunProfile profile, StateMachineSafetyCheck applied) {
         this.world = world;
         this.profile = profile;
         this.applied = applied;
@@ -63,16 +63,17 @@ public final class RegisterWorkload {
     }
 
     /** Creates and records a client's next operation, which the caller must then send. */
-    ClientOperation next(int connection, @Nullable ReadSettings reading) {
+    SimClientOperation next(int connection, @Nullable ReadConsistencySettings reading) {
         if (random.chance(profile.reads)) {
-            ReadSettings how = reading == null ? new ReadSettings(profile.consistency, -1, 0) : reading;
+            ReadConsistencySettings how =
+                    reading == null ? new ReadConsistencySettings(profile.consistency, -1, 0) : reading;
             return get(connection, how, random.nextInt(RegisterMachine.KEYS));
         }
         // Counters, registers and lists use different keys, which keeps each history simple.
         int kind = random.nextInt(3);
         int key = kind + 3 * random.nextInt(RegisterMachine.KEYS / 3);
-        if (kind == 1 && random.chance(3 * profile.rate(FaultKind.MACHINE_EXCEPTION))) {
-            profile.happened(FaultKind.MACHINE_EXCEPTION);
+        if (kind == 1 && random.chance(3 * profile.rate(SimFaultKind.MACHINE_EXCEPTION))) {
+            profile.happened(SimFaultKind.MACHINE_EXCEPTION);
             return next(connection, random.nextBoolean() ? OperationType.DENY : OperationType.BREAK, key);
         }
         return next(
@@ -81,16 +82,16 @@ public final class RegisterWorkload {
 
     /** Returns the number of padding bytes to add to a command. */
     int padding() {
-        return profile.happens(random, FaultKind.LARGE_COMMAND) ? 1 + random.nextInt(20_000) : 0;
+        return profile.happens(random, SimFaultKind.LARGE_COMMAND) ? 1 + random.nextInt(20_000) : 0;
     }
 
     /** Creates and records a write, which the caller must then send. */
-    ClientOperation nextWrite(int connection) {
+    SimClientOperation nextWrite(int connection) {
         return next(connection, OperationType.SET, 0);
     }
 
     /** Creates and records a write with the client's own random generator; the caller must then send the write. */
-    ClientOperation nextWriteOfAnyKind(int connection, SimRandom own) {
+    SimClientOperation nextWriteOfAnyKind(int connection, SimRandom own) {
         int kind = own.nextInt(3);
         int key = kind + 3 * own.nextInt(RegisterMachine.KEYS / 3);
         return next(
@@ -98,29 +99,29 @@ public final class RegisterWorkload {
     }
 
     /** Creates and records a read with the client's own random generator; the caller must then send the read. */
-    ClientOperation nextRead(int connection, ReadSettings reading, SimRandom own) {
+    SimClientOperation nextRead(int connection, ReadConsistencySettings reading, SimRandom own) {
         return get(connection, reading, own.nextInt(RegisterMachine.KEYS));
     }
 
     /** Registers a client session's writes, in the order of their sequence numbers, for the final check. */
-    void session(List<ClientOperation> numbered) {
+    void session(List<SimClientOperation> numbered) {
         sessions.add(numbered);
     }
 
-    private ClientOperation next(int connection, OperationType kind, int key) {
+    private SimClientOperation next(int connection, OperationType kind, int key) {
         return next(connection, kind, key, Consistency.HIGH, realTime.highestSeen());
     }
 
-    private ClientOperation get(int connection, ReadSettings reading, int key) {
+    private SimClientOperation get(int connection, ReadConsistencySettings reading, int key) {
         Consistency promised = profile.guaranteedConsistency(reading.consistency());
         long since = profile.isDriftWithinBound() ? reading.since(world.now()) : -1;
         long floor = realTime.minPosition(promised, since, reading.minIndex());
         return next(connection, OperationType.GET, key, promised, floor);
     }
 
-    private ClientOperation next(int connection, OperationType kind, int key, Consistency consistency, long floor) {
-        ClientOperation operation =
-                new ClientOperation(operations.size() + 1, connection, kind, key, world.now(), consistency, floor);
+    private SimClientOperation next(int connection, OperationType kind, int key, Consistency consistency, long floor) {
+        SimClientOperation operation =
+                new SimClientOperation(operations.size() + 1, connection, kind, key, world.now(), consistency, floor);
         operations.add(operation);
         return operation;
     }
@@ -131,13 +132,14 @@ public final class RegisterWorkload {
     }
 
     /** Records and checks the reply to an operation. */
-    void answered(ClientOperation operation, SimReply reply) {
+    void answered(SimClientOperation operation, SimReply reply) {
         operation.returned = world.now();
         if (reply.bytes() != null && reply.bytes().length == 16) {
             java.nio.ByteBuffer in = java.nio.ByteBuffer.wrap(reply.bytes());
             long position = in.getLong();
             if (position < 0) {
-                // The state machine's memory was corrupted. {@code StateCorruption} decides which wrong results are
+                // The state machine's memory was corrupted. {@code StateMachineCorruptionFault} decides which wrong
+                // results are
                 // allowed.
                 operation.outcome = OperationOutcome.UNKNOWN;
                 return;
@@ -154,7 +156,7 @@ public final class RegisterWorkload {
         operation.outcome = outcome(operation, reply.text() == null ? "" : reply.text());
     }
 
-    private OperationOutcome outcome(ClientOperation operation, String text) {
+    private OperationOutcome outcome(SimClientOperation operation, String text) {
         boolean denied = operation.kind == OperationType.DENY && text.equals("DENIED always");
         boolean broken = operation.kind == OperationType.BREAK && text.startsWith("ERR internal error at index ");
         if (denied || broken) {
@@ -190,9 +192,9 @@ public final class RegisterWorkload {
     }
 
     private void verify(int key) {
-        List<Operation<ClientOperation, Long>> history = new ArrayList<>();
-        List<Operation<ClientOperation, Long>> order = new ArrayList<>();
-        for (ClientOperation operation : operations) {
+        List<Operation<SimClientOperation, Long>> history = new ArrayList<>();
+        List<Operation<SimClientOperation, Long>> order = new ArrayList<>();
+        for (SimClientOperation operation : operations) {
             boolean isDone = operation.outcome == OperationOutcome.DONE;
             boolean counts = operation.isWrite()
                     ? operation.outcome != OperationOutcome.REFUSED
@@ -200,7 +202,7 @@ public final class RegisterWorkload {
             if (operation.key != key || !counts) {
                 continue;
             }
-            Operation<ClientOperation, Long> seen = new Operation<>(
+            Operation<SimClientOperation, Long> seen = new Operation<>(
                     operation.invoked,
                     isDone ? operation.returned : Long.MAX_VALUE,
                     operation,
@@ -211,7 +213,7 @@ public final class RegisterWorkload {
             }
         }
         // The order in the log nearly always proves linearizability; otherwise a search is needed.
-        order.sort(Comparator.<Operation<ClientOperation, Long>>comparingLong(this::logPosition)
+        order.sort(Comparator.<Operation<SimClientOperation, Long>>comparingLong(this::logPosition)
                 .thenComparing(seen -> !seen.input().isWrite()));
         RegisterModel model = new RegisterModel();
         if (!Linearizability.isProvenBy(order, model)
@@ -221,20 +223,20 @@ public final class RegisterWorkload {
     }
 
     /** Returns the log position at which an operation took effect; 0 if it had no effect. */
-    private long logPosition(Operation<ClientOperation, Long> seen) {
-        ClientOperation operation = seen.input();
+    private long logPosition(Operation<SimClientOperation, Long> seen) {
+        SimClientOperation operation = seen.input();
         return operation.isWrite() ? applied.positionOf(operation.id) : operation.position;
     }
 
     /** The sequential model of one key's integer value. */
-    private static final class RegisterModel implements Model<Long, ClientOperation, Long> {
+    private static final class RegisterModel implements Model<Long, SimClientOperation, Long> {
         @Override
         public Long initial() {
             return 0L;
         }
 
         @Override
-        public @Nullable Long step(Long state, ClientOperation input, @Nullable Long output) {
+        public @Nullable Long step(Long state, SimClientOperation input, @Nullable Long output) {
             long after = input.kind.apply(state, input.id);
             return output == null || output == after ? (Long) after : null;
         }

@@ -1,10 +1,10 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.testkit.check.ClientOperation;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimReply;
@@ -26,30 +26,30 @@ public final class RetryingSessionClient extends ReconnectingClient {
     private static final long REPLY_TIMEOUT_NANOS = 1_500 * MILLI;
 
     private final RegisterWorkload workload;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
 
     /** The session's commands that have no reply yet, oldest first. */
-    private final Deque<ClientOperation> unanswered = new ArrayDeque<>();
+    private final Deque<SimClientOperation> unanswered = new ArrayDeque<>();
     /** Commands that were answered while an earlier command was still unanswered. */
-    private final Set<ClientOperation> answered = new HashSet<>();
+    private final Set<SimClientOperation> answered = new HashSet<>();
     /** Commands of which an attempt may have been executed. */
-    private final Set<ClientOperation> possiblyExecuted = new HashSet<>();
+    private final Set<SimClientOperation> possiblyExecuted = new HashSet<>();
     /** The commands whose replies are expected on this connection; a null operation stands for opening the session. */
     private final Deque<SentAttempt> sent = new ArrayDeque<>();
 
-    private List<ClientOperation> numbered = new ArrayList<>();
+    private List<SimClientOperation> numbered = new ArrayList<>();
     private long session;
     private long headNumber = 1;
     private int order;
     private boolean retry;
     private boolean isFinishing;
     private boolean finished;
-    private @Nullable ClientOperation last;
+    private @Nullable SimClientOperation last;
 
-    private record SentAttempt(@Nullable ClientOperation operation, long at) {}
+    private record SentAttempt(@Nullable SimClientOperation operation, long at) {}
 
     public RetryingSessionClient(
-            SimWorld world, List<SimHost> hosts, RegisterWorkload workload, RunProfile profile, int number) {
+            SimWorld world, List<SimHost> hosts, RegisterWorkload workload, SimulationRunProfile profile, int number) {
         super(world, hosts, "session client " + number, 1_000 + number, world.random("session client " + number));
         this.workload = workload;
         this.profile = profile;
@@ -95,7 +95,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
         if (retry) {
             retry = false;
             long at = headNumber;
-            for (ClientOperation operation : unanswered) {
+            for (SimClientOperation operation : unanswered) {
                 if (!answered.contains(operation)) {
                     commands.add(sessionCommand(operation, at));
                 }
@@ -104,7 +104,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
         }
         int more = isFinishing ? (unanswered.isEmpty() ? 1 : 0) : 1 + random.nextInt(profile.pipeline);
         while (more-- > 0 && unanswered.size() < profile.sessions.window()) {
-            ClientOperation operation = workload.nextWriteOfAnyKind(order, random);
+            SimClientOperation operation = workload.nextWriteOfAnyKind(order, random);
             last = isFinishing ? operation : last;
             numbered.add(operation);
             unanswered.add(operation);
@@ -115,7 +115,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
         }
     }
 
-    private Command sessionCommand(ClientOperation operation, long at) {
+    private Command sessionCommand(SimClientOperation operation, long at) {
         sent.add(new SentAttempt(operation, world.now()));
         if (world.isTraced()) {
             world.trace(
@@ -211,7 +211,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
     }
 
     /** Handles the reply to an attempt; returns false if the command has to be retried. */
-    private boolean answer(ClientOperation operation, SimReply reply) {
+    private boolean answer(SimClientOperation operation, SimReply reply) {
         if (world.isTraced()) {
             world.trace(-1, name + " learns of #" + operation.id + " " + reply.text());
         }
@@ -241,7 +241,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
      * have been executed.
      */
     private void onSessionEnded() {
-        for (ClientOperation operation : unanswered) {
+        for (SimClientOperation operation : unanswered) {
             if (!answered.contains(operation)) {
                 operation.outcome =
                         possiblyExecuted.contains(operation) ? OperationOutcome.UNKNOWN : OperationOutcome.REFUSED;

@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.testkit.check.ClientOperation;
-import dev.huck.raft.testkit.check.ClientOperation.OperationOutcome;
+import dev.huck.raft.testkit.check.SimClientOperation;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationOutcome;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimEvent;
@@ -34,11 +34,11 @@ public final class StaleReadClient implements SimConnection.ClientEndpoint {
     private final SimRandom random;
     private final int number;
     /** The reads that have no reply yet. */
-    private final Deque<ClientOperation> outstanding = new ArrayDeque<>();
+    private final Deque<SimClientOperation> outstanding = new ArrayDeque<>();
 
     private @Nullable SimConnection connection;
     private int connectionNumber;
-    private ReadSettings reading = new ReadSettings(Consistency.LOW, 0, 0);
+    private ReadConsistencySettings reading = new ReadConsistencySettings(Consistency.LOW, 0, 0);
     /** Whether the command with the read settings was answered. */
     private boolean settingAnswered;
 
@@ -72,7 +72,7 @@ public final class StaleReadClient implements SimConnection.ClientEndpoint {
         if (isStopped) {
             return;
         }
-        ClientOperation oldest = outstanding.peek();
+        SimClientOperation oldest = outstanding.peek();
         boolean isTimedOut = oldest != null && world.now() - oldest.invoked > REPLY_TIMEOUT_NANOS;
         if (isTimedOut || (oldest == null && world.now() > staysUntil)) {
             leave();
@@ -94,7 +94,7 @@ public final class StaleReadClient implements SimConnection.ClientEndpoint {
     }
 
     private void send(SimConnection open, List<Command> first) {
-        ClientOperation read = workload.nextRead(connectionNumber, reading, random);
+        SimClientOperation read = workload.nextRead(connectionNumber, reading, random);
         outstanding.add(read);
         List<Command> commands = new ArrayList<>(first);
         commands.add(RegisterMachine.command(read.kind, read.key, read.id, 0));
@@ -112,7 +112,7 @@ public final class StaleReadClient implements SimConnection.ClientEndpoint {
         opened.connect();
         connection = opened;
         staysUntil = world.now() + random.exponential(4_000 * MILLI);
-        reading = new ReadSettings(Consistency.LOW, random.nextBoolean() ? 0 : random.nextLong(60), 0);
+        reading = new ReadConsistencySettings(Consistency.LOW, random.nextBoolean() ? 0 : random.nextLong(60), 0);
         settingAnswered = false;
         send(opened, List.of(reading.command()));
         return true;
@@ -131,7 +131,7 @@ public final class StaleReadClient implements SimConnection.ClientEndpoint {
                 }
                 continue;
             }
-            ClientOperation read = outstanding.poll();
+            SimClientOperation read = outstanding.poll();
             if (read == null) {
                 world.violated("answers", "reader " + number + " gets an unexpected extra reply: " + reply);
                 return;

@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -14,10 +14,10 @@ import java.util.List;
 public final class BareQuorumFault {
     private final SimWorld world;
     private final SimCluster cluster;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
     private final InvariantChecker invariants;
 
-    BareQuorumFault(SimWorld world, SimCluster cluster, RunProfile profile, InvariantChecker invariants) {
+    BareQuorumFault(SimWorld world, SimCluster cluster, SimulationRunProfile profile, InvariantChecker invariants) {
         this.world = world;
         this.cluster = cluster;
         this.profile = profile;
@@ -63,7 +63,7 @@ public final class BareQuorumFault {
     private void takeDown(SimHost host, SimRandom choice) {
         world.trace(host.number(), "is taken down permanently");
         host.markPermanentlyDown();
-        if (profile.rate(FaultKind.HANG) > 0 && choice.nextBoolean()) {
+        if (profile.rate(SimFaultKind.HANG) > 0 && choice.nextBoolean()) {
             host.diskFaults().hangForever(); // The node stays connected to all other nodes.
             return;
         }

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class DataLossBudget {
     private final List<SimHost> hosts;
     private final InvariantChecker invariants;
-    private final StateCorruption corruption;
+    private final StateMachineCorruptionFault corruption;
     /** Processes with a pending membership change. */
     private final List<SimProcess> changing = new ArrayList<>();
 
-    DataLossBudget(List<SimHost> hosts, InvariantChecker invariants, StateCorruption corruption) {
+    DataLossBudget(List<SimHost> hosts, InvariantChecker invariants, StateMachineCorruptionFault corruption) {
         this.hosts = hosts;
         this.invariants = invariants;
         this.corruption = corruption;

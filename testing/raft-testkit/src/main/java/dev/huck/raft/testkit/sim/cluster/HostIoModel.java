@@ -1,10 +1,10 @@
 package dev.huck.raft.testkit.sim.cluster;
 
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.DiskFaultState;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
-import dev.huck.raft.testkit.sim.world.IoModel;
+import dev.huck.raft.testkit.sim.world.SimIoModel;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -14,14 +14,14 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the duration and the failures of a process's I/O operations, depending on the state of its host's disk. */
-final class HostIoModel implements IoModel {
+final class HostIoModel implements SimIoModel {
     private static final long MICRO = 1_000L;
     /** A duration that is longer than any run. */
     private static final long FOREVER_NANOS = 86_400_000_000L * MICRO;
 
     private final SimWorld world;
     private final SimProcess process;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
     private final SimRandom random;
     private final BooleanSupplier calm;
     private final LongUnaryOperator untilCalm;
@@ -34,7 +34,7 @@ final class HostIoModel implements IoModel {
     HostIoModel(
             SimWorld world,
             SimProcess process,
-            RunProfile profile,
+            SimulationRunProfile profile,
             SimRandom random,
             BooleanSupplier calm,
             LongUnaryOperator untilCalm) {
@@ -56,24 +56,24 @@ final class HostIoModel implements IoModel {
     }
 
     @Override
-    public long stall(String stage) {
+    public long stall(String thread) {
         DiskFaultState trouble = process.host().diskFaults();
-        if (trouble.isStuck() && isOnDisk(stage)) {
+        if (trouble.isStuck() && isOnDisk(thread)) {
             return FOREVER_NANOS;
         }
         if (calm.getAsBoolean()) {
             return 0;
         }
-        if (isOnDisk(stage)) {
-            long slow = profile.happens(random, FaultKind.SLOW_DISK) ? random.exponential(1_000_000 * MICRO) : 0;
+        if (isOnDisk(thread)) {
+            long slow = profile.happens(random, SimFaultKind.SLOW_DISK) ? random.exponential(1_000_000 * MICRO) : 0;
             return untilCalm.applyAsLong(slow + trouble.takeHang());
         }
-        boolean isSlow = stage.equals("machine") && profile.happens(random, FaultKind.SLOW_MACHINE);
+        boolean isSlow = thread.equals("machine") && profile.happens(random, SimFaultKind.SLOW_MACHINE);
         return isSlow ? untilCalm.applyAsLong(random.exponential(500_000 * MICRO)) : 0;
     }
 
-    private static boolean isOnDisk(String stage) {
-        return switch (stage) {
+    private static boolean isOnDisk(String thread) {
+        return switch (thread) {
             case "log", "files", "snapshots" -> true;
             default -> false;
         };

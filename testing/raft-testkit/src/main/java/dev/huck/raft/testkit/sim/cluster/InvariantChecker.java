@@ -9,19 +9,19 @@ import dev.huck.raft.core.consensus.invariant.CommittedLog;
 import dev.huck.raft.core.consensus.invariant.CommittedTruncationCheck;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.ElectionSafety;
+import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.LeaderAppendOnly;
 import dev.huck.raft.core.consensus.invariant.LeaderCompleteness;
 import dev.huck.raft.core.consensus.invariant.MembershipChangeCheck;
-import dev.huck.raft.core.consensus.invariant.MonotonicityCheck;
-import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.TermAndIndexMonotonicityCheck;
 import dev.huck.raft.core.consensus.invariant.VoteOncePerTerm;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.testkit.check.AppliedHistory;
 import dev.huck.raft.testkit.check.ConfigurationSafetyCheck;
 import dev.huck.raft.testkit.check.LeaderStepDownCheck;
 import dev.huck.raft.testkit.check.LeaseSafetyCheck;
 import dev.huck.raft.testkit.check.LogMatchingCheck;
 import dev.huck.raft.testkit.check.ReplicatedTimeCheck;
+import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.check.SyncIntervalCheck;
 import dev.huck.raft.testkit.check.VoterCatchUpCheck;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -70,7 +70,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
     private final VoterCatchUpCheck caughtUp;
     private final VoteOncePerTerm votes;
     private final LeaseSafetyCheck leases;
-    private final AppliedHistory applied;
+    private final StateMachineSafetyCheck applied;
     private final Map<Long, SimHost> stores = new HashMap<>();
     /**
      * The lost disks by store id. Their entries still count as acknowledged, because the remaining nodes are enough to
@@ -93,8 +93,8 @@ public final class InvariantChecker implements SimLog.LogObserver {
 
     /** The checks of one process, and its last known state. */
     private static final class ProcessChecks {
-        final CachedCoreView core;
-        final MonotonicityCheck progress;
+        final CachedConsensusView core;
+        final TermAndIndexMonotonicityCheck progress;
         final LeaderAppendOnly appendOnly;
         final SyncIntervalCheck window;
         final LeaderStepDownCheck contact;
@@ -107,13 +107,13 @@ public final class InvariantChecker implements SimLog.LogObserver {
         long base = -1;
         Configuration configuration = Configuration.EMPTY;
 
-        ProcessChecks(ConsensusView core, ViolationReporter report, String name, long syncWindow) {
-            this.core = new CachedCoreView(core);
+        ProcessChecks(ConsensusView core, InvariantViolationReporter report, String name, long syncWindow) {
+            this.core = new CachedConsensusView(core);
             this.window = new SyncIntervalCheck(report, name, syncWindow);
             this.contact = new LeaderStepDownCheck(report, CONTACT_NANOS);
             this.contactSinceSend = new LeaderStepDownCheck(report, CONTACT_SINCE_SEND_NANOS);
             this.time = new ReplicatedTimeCheck(report);
-            this.progress = new MonotonicityCheck(report);
+            this.progress = new TermAndIndexMonotonicityCheck(report);
             this.appendOnly = new LeaderAppendOnly(report);
         }
     }
@@ -139,7 +139,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         this.caughtUp = new VoterCatchUpCheck(world::violated, committed, this::last, CATCH_UP_NANOS);
         this.votes = new VoteOncePerTerm(world::violated);
         this.leases = new LeaseSafetyCheck(world::violated);
-        this.applied = new AppliedHistory(world::violated, committed);
+        this.applied = new StateMachineSafetyCheck(world::violated, committed);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         return votes;
     }
 
-    public AppliedHistory applied() {
+    public StateMachineSafetyCheck applied() {
         return applied;
     }
 
@@ -276,7 +276,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
                 stores.put(running.storeId(), process.host());
             }
         }
-        CachedCoreView core = before.core;
+        CachedConsensusView core = before.core;
         boolean hasCoreChanged = (isFirst || mayHaveChangedCore)
                 && core.refresh(); // Some checks only need to run when the core has changed.
         if (syncWindow < Long.MAX_VALUE
@@ -299,7 +299,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
             before.progress.observe(core);
             before.appendOnly.observe(core);
         }
-        if (core.term() >= ForeignFrames.FIRST_TERM) {
+        if (core.term() >= ForeignClusterFrames.FIRST_TERM) {
             world.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
         }
         if (process.isAlive() && core.role() == Role.LEADER) { // After a crash, the log may have changed.

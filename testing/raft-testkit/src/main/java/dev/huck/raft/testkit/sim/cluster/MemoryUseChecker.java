@@ -1,17 +1,17 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import dev.huck.raft.core.consensus.invariant.ConsensusMemoryLimitsCheck;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.consensus.invariant.MemoryLimitsCheck;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.testkit.check.NodeMemoryCheck;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.profile.SessionProfile;
-import dev.huck.raft.testkit.sim.world.NodeHandle;
+import dev.huck.raft.testkit.sim.profile.SimClientSessionProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -23,15 +23,15 @@ final class MemoryUseChecker {
     /** Number of events between two recounts, which are slow. */
     private static final int RECOUNT_INTERVAL = 64;
 
-    private final MemoryLimitsCheck cores;
+    private final ConsensusMemoryLimitsCheck cores;
     private final NodeMemoryCheck clients;
     private final List<ConnectionMemoryView> open = new ArrayList<>();
     private int events;
 
-    MemoryUseChecker(SimWorld world, RunProfile profile) {
+    MemoryUseChecker(SimWorld world, SimulationRunProfile profile) {
         ConsensusLimits limits = profile.limits.with(profile.memory, profile.snapshotBytes, profile.snapshotBytes / 4);
-        SessionProfile mix = profile.sessions;
-        this.cores = new MemoryLimitsCheck(world::violated, limits);
+        SimClientSessionProfile mix = profile.sessions;
+        this.cores = new ConsensusMemoryLimitsCheck(world::violated, limits);
         this.clients = new NodeMemoryCheck(
                 world::violated,
                 profile.memory,
@@ -46,7 +46,7 @@ final class MemoryUseChecker {
      * @param mayHaveChangedCore whether the event may have changed the core
      */
     void after(SimProcess process, boolean mayHaveChangedCore) {
-        NodeHandle node = process.node();
+        SimNodeHandle node = process.node();
         ConsensusView core = process.core();
         if (node == null || core == null || !process.isAlive() || node.isBroken()) {
             return;
@@ -71,7 +71,7 @@ final class MemoryUseChecker {
                 .orElse(-1);
         for (SimHost host : hosts) {
             SimProcess process = host.process();
-            NodeHandle node = process == null || !process.isAlive() ? null : process.node();
+            SimNodeHandle node = process == null || !process.isAlive() ? null : process.node();
             if (node != null) {
                 clients.checkIdle(node.memory());
                 if (committed(process)

@@ -3,8 +3,8 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
-import dev.huck.raft.testkit.sim.world.IoModel;
 import dev.huck.raft.testkit.sim.world.SimDisk;
+import dev.huck.raft.testkit.sim.world.SimIoModel;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ final class NodeFileReader {
     /** Returns the record that would survive a power failure; null if there is none. */
     static @Nullable NodeRecord read(SimDisk disk) throws IOException {
         try (NodeFile file =
-                NodeFile.open(disk.topAfterPowerCut().mount(new IoCrashInjector(() -> {}), IoModel.NONE))) {
+                NodeFile.open(disk.topAfterPowerCut().mount(new IoCrashInjector(() -> {}), SimIoModel.NONE))) {
             return file.record();
         }
     }

@@ -7,21 +7,21 @@ import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.monitor.RaftInvariantView;
-import dev.huck.raft.testkit.sim.world.NodeFactory;
-import dev.huck.raft.testkit.sim.world.NodeHandle;
+import dev.huck.raft.testkit.sim.world.SimNodeFactory;
+import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import java.util.function.Supplier;
 
 /** Opens real nodes for the simulator, with the same class that the engine uses. */
-public final class RaftNodeFactory implements NodeFactory {
+public final class RaftNodeFactory implements SimNodeFactory {
 
     @Override
-    public NodeHandle open(Environment environment, Options options, Supplier<? extends Machine> machine) {
+    public SimNodeHandle open(NodeEnvironment environment, Options options, Supplier<? extends Machine> machine) {
         return new RaftNodeHandle(RaftNode.open(environment, options, machine));
     }
 
-    private static final class RaftNodeHandle implements NodeHandle {
+    private static final class RaftNodeHandle implements SimNodeHandle {
         private final RaftNode node;
         private final RaftInvariantView core;
         private final NodeMemoryView memory;

@@ -1,14 +1,14 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 
 /** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
 public interface SimApplication {
     /** Creates a state machine for a process. */
-    Machine machine(SimProcess process, StateMachineFaults trouble);
+    Machine machine(SimProcess process, StateMachineFaultInjector trouble);
 
     /** Whether a process's current state machine has applied as many commands as any other replica. */
     boolean isUpToDate(SimProcess process);

@@ -6,14 +6,14 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.storage.NodeRecord;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
-import dev.huck.raft.testkit.sim.world.NodeFactory;
-import dev.huck.raft.testkit.sim.world.NodeHandle;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimNodeFactory;
+import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -33,8 +33,8 @@ public final class SimCluster {
     private static final long MAX_DRIFT_PPM = 45_000;
 
     private final SimWorld world;
-    private final RunProfile profile;
-    private final NodeFactory factory;
+    private final SimulationRunProfile profile;
+    private final SimNodeFactory factory;
     private final InvariantChecker invariants;
     private final List<SimHost> hosts = new ArrayList<>();
     private final SimNetwork network;
@@ -42,11 +42,11 @@ public final class SimCluster {
     private final SimRandom disks;
     private final SimRandom random;
     private final SimNodeConfigurer setup;
-    private final ClusterHealth health;
-    private final AddressChanges addresses;
-    private final BackupRollback backupRollback;
+    private final SimClusterHealth health;
+    private final SimHostAddressChanger addresses;
+    private final DiskRollbackFault backupRollback;
     private final BareQuorumFault bareQuorum;
-    private final StateCorruption corruption;
+    private final StateMachineCorruptionFault corruption;
     private final DataLossBudget budget;
     private @Nullable SimHost slowest;
     private @Nullable SimApplication application;
@@ -55,28 +55,31 @@ public final class SimCluster {
     private int processes;
     private int losses;
 
-    public SimCluster(SimWorld world, RunProfile profile, NodeFactory factory, InvariantChecker invariants) {
+    public SimCluster(
+            SimWorld world, SimulationRunProfile profile, SimNodeFactory factory, InvariantChecker invariants) {
         this.world = world;
         this.profile = profile;
         this.factory = factory;
         this.invariants = invariants;
         this.disks = world.random("disks");
         this.random = world.random("processes");
-        this.corruption = new StateCorruption(world);
+        this.corruption = new StateMachineCorruptionFault(world);
         this.setup = new SimNodeConfigurer(world, profile, corruption, this::areFaultsActive);
-        this.health = new ClusterHealth(this, profile, invariants, corruption);
-        this.addresses = new AddressChanges(world, this, invariants);
-        this.backupRollback = new BackupRollback(world, this, invariants);
+        this.health = new SimClusterHealth(this, profile, invariants, corruption);
+        this.addresses = new SimHostAddressChanger(world, this, invariants);
+        this.backupRollback = new DiskRollbackFault(world, this, invariants);
         this.bareQuorum = new BareQuorumFault(world, this, profile, invariants);
         this.budget = new DataLossBudget(hosts, invariants, corruption);
         SimRandom clocks = world.random("clocks");
-        boolean atTheBound =
-                profile.rate(FaultKind.LEASE) > 0 && profile.rate(FaultKind.DRIFT) > 0 && profile.isDriftWithinBound();
+        boolean atTheBound = profile.rate(SimFaultKind.LEASE) > 0
+                && profile.rate(SimFaultKind.DRIFT) > 0
+                && profile.isDriftWithinBound();
         // The worst case for leases: the leader's clock is slow and all others are fast.
         int slow = clocks.nextInt(profile.voters);
         for (int i = 0; i < profile.voters + profile.spares; i++) {
             SimHost host = new SimHost(i, "10.0.0." + (i + 1) + ":7481", world.random("host " + i));
-            long ppm = (long) (Math.max(profile.rate(FaultKind.DRIFT), profile.rate(FaultKind.WILD_CLOCK)) * 1_000_000);
+            long ppm = (long)
+                    (Math.max(profile.rate(SimFaultKind.DRIFT), profile.rate(SimFaultKind.WILD_CLOCK)) * 1_000_000);
             long off = ppm == 0 ? 0 : random.nextLong(-ppm, ppm);
             // A wild clock runs at between half and twice the correct speed.
             host.drift(profile.isDriftWithinBound() ? off : Math.max(off, 2 * off));
@@ -84,7 +87,7 @@ public final class SimCluster {
                 host.drift(i == slow ? -MAX_DRIFT_PPM : MAX_DRIFT_PPM);
                 slowest = i == slow ? host : slowest;
             }
-            for (FaultKind kind : List.of(FaultKind.DRIFT, FaultKind.WILD_CLOCK)) {
+            for (SimFaultKind kind : List.of(SimFaultKind.DRIFT, SimFaultKind.WILD_CLOCK)) {
                 if (profile.rate(kind) > 0) {
                     profile.happened(kind);
                 }
@@ -121,15 +124,15 @@ public final class SimCluster {
         return hosts;
     }
 
-    public ClusterHealth health() {
+    public SimClusterHealth health() {
         return health;
     }
 
-    public AddressChanges addresses() {
+    public SimHostAddressChanger addresses() {
         return addresses;
     }
 
-    public BackupRollback backupRollback() {
+    public DiskRollbackFault backupRollback() {
         return backupRollback;
     }
 
@@ -147,7 +150,7 @@ public final class SimCluster {
     }
 
     /** Returns the injector of state machine corruption. */
-    public StateCorruption corruption() {
+    public StateMachineCorruptionFault corruption() {
         return corruption;
     }
 
@@ -239,14 +242,14 @@ public final class SimCluster {
             }
         });
         host.process(process);
-        if (profile.rate(FaultKind.OLD_COPY) > 0) {
+        if (profile.rate(SimFaultKind.OLD_COPY) > 0) {
             host.backUp();
         }
-        if (!faultsEnded && host.mayHaveLostEntries() && profile.rate(FaultKind.REPLAY) > 0) {
+        if (!faultsEnded && host.mayHaveLostEntries() && profile.rate(SimFaultKind.REPLAY) > 0) {
             // Deliver old messages to a node that has lost data.
             network.replay(host, 300_000 * MICRO);
         }
-        if (!faultsEnded && profile.happens(random, FaultKind.CRASH_AGAIN)) {
+        if (!faultsEnded && profile.happens(random, SimFaultKind.CRASH_AGAIN)) {
             // Nodes must also recover from a crash during recovery.
             process.gate().arm(1 + random.nextInt(40), IoCrashInjector.CrashPoint.draw(random));
         }
@@ -256,16 +259,17 @@ public final class SimCluster {
                     host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));
         }
         HostIoModel io = new HostIoModel(world, process, profile, disks, () -> faultsEnded, this::capToFaultPhase);
-        double late = profile.rate(FaultKind.LATE_TIMERS);
+        double late = profile.rate(SimFaultKind.LATE_TIMERS);
         if (late > 0) {
             profile.happened(
-                    FaultKind.LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will
+                    SimFaultKind
+                            .LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will
             // be late.
         }
         SimEnvironment environment = new SimEnvironment(
                 world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));
         process.run("open", () -> {
-            NodeHandle node = factory.open(
+            SimNodeHandle node = factory.open(
                     environment,
                     setup.options(host, event -> corruption.onNodeEvent(process, event)),
                     () -> process.machine(application().machine(process, setup.trouble(process))));
@@ -370,10 +374,10 @@ public final class SimCluster {
 
     /** Handles a process that has crashed during an I/O operation. */
     private void onCrashDuringIo(SimProcess process) {
-        boolean powerCut = process.gate().diedBetween() || profile.happens(random, FaultKind.POWER_CUT);
+        boolean powerCut = process.gate().diedBetween() || profile.happens(random, SimFaultKind.POWER_CUT);
         if (process.gate().diedBetween()) {
             world.trace(process.host().number(), "dies between two syncs");
-            profile.happened(FaultKind.CUT_BETWEEN);
+            profile.happened(SimFaultKind.CUT_BETWEEN);
             for (SimHost host : hosts) {
                 SimProcess other = host.process();
                 if (other != null) {

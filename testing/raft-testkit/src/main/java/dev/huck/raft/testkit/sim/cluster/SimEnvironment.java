@@ -6,12 +6,12 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.Environment;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.world.IoModel;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEventThread;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimIoModel;
 import dev.huck.raft.testkit.sim.world.SimLogStore;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -21,13 +21,13 @@ import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
 
 /** The simulated clock, threads, disk and transport that a node's process gets instead of the real ones. */
-final class SimEnvironment implements Environment {
+final class SimEnvironment implements NodeEnvironment {
     private final SimWorld world;
     private final SimProcess process;
     private final SimNetwork network;
     private final SimRandom random;
-    private final RunProfile profile;
-    private final IoModel cost;
+    private final SimulationRunProfile profile;
+    private final SimIoModel cost;
     private final DoubleSupplier lateTimers;
     private final Runnable logSetAside;
 
@@ -39,8 +39,8 @@ final class SimEnvironment implements Environment {
             SimWorld world,
             SimProcess process,
             SimNetwork network,
-            RunProfile profile,
-            IoModel cost,
+            SimulationRunProfile profile,
+            SimIoModel cost,
             DoubleSupplier lateTimers,
             Runnable logSetAside) {
         this.logSetAside = logSetAside;

@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
@@ -49,8 +49,8 @@ public final class SimNetwork {
     private final List<byte[]>[] old;
 
     private final CRC32C checksum = new CRC32C();
-    private final RunProfile profile;
-    private final StateCorruption corruption;
+    private final SimulationRunProfile profile;
+    private final StateMachineCorruptionFault corruption;
     private @Nullable SendObserver sendObserver;
     private @Nullable ReceiveObserver receiveObserver;
     private boolean faultsEnded;
@@ -58,7 +58,8 @@ public final class SimNetwork {
     /**
      * @param corruption decides whether a frame contains corrupted state and must be dropped
      */
-    SimNetwork(SimWorld world, List<SimHost> hosts, RunProfile profile, StateCorruption corruption) {
+    SimNetwork(
+            SimWorld world, List<SimHost> hosts, SimulationRunProfile profile, StateMachineCorruptionFault corruption) {
         this.corruption = corruption;
         this.world = world;
         this.profile = profile;
@@ -127,7 +128,7 @@ public final class SimNetwork {
         int from = sender.host().number();
         int to = target.number();
         if (cut[from][to]
-                || (!faultsEnded && profile.happens(random, FaultKind.LOSS))
+                || (!faultsEnded && profile.happens(random, SimFaultKind.LOSS))
                 || corruption.wouldSpread(sender, frame)) {
             if (world.isTraced()) {
                 world.trace(from, "loses to n" + (to + 1) + " " + FrameFormatter.describe(frame));
@@ -144,22 +145,22 @@ public final class SimNetwork {
     }
 
     private void injectFaults(SimProcess sender, SimHost target, byte[] frame) {
-        if (profile.happens(random, FaultKind.DUPLICATE)) {
+        if (profile.happens(random, SimFaultKind.DUPLICATE)) {
             scheduleDelivery(sender, target, frame);
         }
-        if (profile.happens(random, FaultKind.DAMAGE)) {
+        if (profile.happens(random, SimFaultKind.DAMAGE)) {
             byte[] damaged = frame.clone();
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
             scheduleDelivery(sender, target, damaged);
         }
-        if (profile.happens(random, FaultKind.STRANGER) && target.hasJoined()) {
-            scheduleDelivery(null, target, ForeignFrames.frame(frame, random));
+        if (profile.happens(random, SimFaultKind.STRANGER) && target.hasJoined()) {
+            scheduleDelivery(null, target, ForeignClusterFrames.frame(frame, random));
         }
-        double replays = profile.rate(FaultKind.REPLAY);
-        if (replays > 0 || profile.rate(FaultKind.GHOSTS) > 0) {
+        double replays = profile.rate(SimFaultKind.REPLAY);
+        if (replays > 0 || profile.rate(SimFaultKind.GHOSTS) > 0) {
             int to = target.number();
             keep(to, frame);
-            if (profile.happens(random, FaultKind.REPLAY)) {
+            if (profile.happens(random, SimFaultKind.REPLAY)) {
                 scheduleDelivery(null, target, old[to].get(random.nextInt(old[to].size())));
             }
         }
@@ -196,9 +197,9 @@ public final class SimNetwork {
     private void scheduleDelivery(@Nullable SimProcess sender, SimHost target, byte[] frame) {
         long left = world.now();
         long arrival = left + profile.minDelay + random.exponential(profile.meanDelay);
-        if (!faultsEnded && profile.happens(random, FaultKind.DELAY)) {
+        if (!faultsEnded && profile.happens(random, SimFaultKind.DELAY)) {
             arrival += random.nextLong(20 * profile.meanDelay + 100_000_000L);
-        } else if (sender != null && !profile.happens(random, FaultKind.REORDER)) {
+        } else if (sender != null && !profile.happens(random, SimFaultKind.REORDER)) {
             int from = sender.host().number();
             arrival = Math.max(arrival, lastArrival[from][target.number()] + 1);
             lastArrival[from][target.number()] = arrival;

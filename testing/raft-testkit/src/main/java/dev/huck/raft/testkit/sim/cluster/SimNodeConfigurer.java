@@ -4,9 +4,9 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
-import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 
 /** Chooses the options, versions and state machine faults of a simulated node that starts. */
 final class SimNodeConfigurer {
-    private final RunProfile profile;
-    private final StateCorruption corruption;
+    private final SimulationRunProfile profile;
+    private final StateMachineCorruptionFault corruption;
     private final BooleanSupplier troubled;
     private final SimRandom machines;
     private final SimRandom versions;
@@ -27,7 +27,11 @@ final class SimNodeConfigurer {
 
     private final boolean compresses;
 
-    SimNodeConfigurer(SimWorld world, RunProfile profile, StateCorruption corruption, BooleanSupplier troubled) {
+    SimNodeConfigurer(
+            SimWorld world,
+            SimulationRunProfile profile,
+            StateMachineCorruptionFault corruption,
+            BooleanSupplier troubled) {
         this.profile = profile;
         this.corruption = corruption;
         this.troubled = troubled;
@@ -110,8 +114,8 @@ final class SimNodeConfigurer {
         return mayDecide || host.number() % 2 == 0 ? profile.durability : other;
     }
 
-    StateMachineFaults trouble(SimProcess process) {
-        return new StateMachineFaults() {
+    StateMachineFaultInjector trouble(SimProcess process) {
+        return new StateMachineFaultInjector() {
             @Override
             public void duringCommand() {
                 maybeThrowError();
@@ -121,7 +125,7 @@ final class SimNodeConfigurer {
             public BitFlipTarget flip(long position) {
                 BitFlipTarget flip = corruption.flip(process, position);
                 if (flip != BitFlipTarget.NONE) {
-                    profile.happened(FaultKind.BIT_FLIP);
+                    profile.happened(SimFaultKind.BIT_FLIP);
                 }
                 return flip;
             }
@@ -137,7 +141,7 @@ final class SimNodeConfigurer {
         if (!troubled.getAsBoolean()) {
             return;
         }
-        if (profile.happens(machines, FaultKind.MACHINE_ERROR)) {
+        if (profile.happens(machines, SimFaultKind.MACHINE_ERROR)) {
             throw new StackOverflowError("simulated");
         }
     }

@@ -3,9 +3,9 @@ package dev.huck.raft.testkit.sim.faults;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
-import dev.huck.raft.testkit.sim.profile.RunSpec;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -23,8 +23,8 @@ public final class FaultScheduler {
 
     private final SimWorld world;
     private final SimCluster cluster;
-    private final RunProfile profile;
-    private final RunSpec spec;
+    private final SimulationRunProfile profile;
+    private final SimulationRunSpec spec;
     private final SimOperator operator;
     private final NetworkPartitions partitions;
     private final LeaseStressScenarios leases;
@@ -36,8 +36,8 @@ public final class FaultScheduler {
     public FaultScheduler(
             SimWorld world,
             SimCluster cluster,
-            RunProfile profile,
-            RunSpec spec,
+            SimulationRunProfile profile,
+            SimulationRunSpec spec,
             SimOperator operator,
             SimApplication application) {
         this.application = application;
@@ -52,7 +52,7 @@ public final class FaultScheduler {
     }
 
     public void start() {
-        for (FaultKind kind : FaultKind.values()) {
+        for (SimFaultKind kind : SimFaultKind.values()) {
             if (kind.isScheduled() && profile.rate(kind) > 0) {
                 scheduleNext(kind, 1);
             }
@@ -70,7 +70,7 @@ public final class FaultScheduler {
         return injectedFaults;
     }
 
-    private void scheduleNext(FaultKind kind, int occurrence) {
+    private void scheduleNext(SimFaultKind kind, int occurrence) {
         SimRandom random = world.random("fault " + kind.label() + " " + occurrence);
         long delay = 10 * MILLI + random.exponential((long) (profile.rate(kind) * MILLI));
         world.scheduleIn(delay, EventType.FAULT, kind.label().hashCode(), () -> {
@@ -91,7 +91,7 @@ public final class FaultScheduler {
      * Injects a fault and returns whether it has taken effect. A fault that waits for a suitable moment is recorded
      * when that moment comes.
      */
-    private boolean inject(FaultKind kind, SimRandom random) {
+    private boolean inject(SimFaultKind kind, SimRandom random) {
         return switch (kind) {
             case PARTITION -> partitions.cut(victim(random), random);
             case CLOG -> partitions.clog(victim(random), random);
@@ -152,7 +152,7 @@ public final class FaultScheduler {
             case 0 -> cluster.crashDuringIo(host, 1 + random.nextInt(30), IoCrashInjector.CrashPoint.draw(random));
             case 1 -> cluster.crashBeforeSync(host, 1 + random.nextInt(5));
             default -> {
-                boolean died = cluster.crash(host, profile.happens(random, FaultKind.POWER_CUT));
+                boolean died = cluster.crash(host, profile.happens(random, SimFaultKind.POWER_CUT));
                 cluster.startIn(restartDelay(random), host);
                 return died;
             }
@@ -201,7 +201,7 @@ public final class FaultScheduler {
     }
 
     private boolean blackout(SimRandom random) {
-        boolean powerCut = profile.happens(random, FaultKind.POWER_CUT);
+        boolean powerCut = profile.happens(random, SimFaultKind.POWER_CUT);
         boolean any = false;
         for (SimHost host : cluster.hosts()) {
             if (host.isUp()) {

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim.faults;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -25,11 +25,11 @@ final class LeaseStressScenarios {
     private final SimWorld world;
     private final SimCluster cluster;
     private final SimOperator operator;
-    private final RunProfile profile;
+    private final SimulationRunProfile profile;
     /** The end of the current scenario. Two scenarios at once would leave no node to elect. */
     private long until;
 
-    LeaseStressScenarios(SimWorld world, SimCluster cluster, SimOperator operator, RunProfile profile) {
+    LeaseStressScenarios(SimWorld world, SimCluster cluster, SimOperator operator, SimulationRunProfile profile) {
         this.profile = profile;
         this.world = world;
         this.cluster = cluster;

@@ -7,9 +7,9 @@ import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
-import dev.huck.raft.testkit.sim.world.NodeHandle;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
@@ -82,7 +82,7 @@ public final class SimOperator {
     /** Sends a request to a host's node; returns false if no node is running there. */
     boolean act(@Nullable SimHost host, String what, OperatorRequest request) {
         SimProcess process = host == null ? null : host.process();
-        NodeHandle handle = process == null || !process.isAlive() ? null : process.node();
+        SimNodeHandle handle = process == null || !process.isAlive() ? null : process.node();
         if (host == null || process == null || handle == null) {
             return false;
         }
@@ -98,7 +98,7 @@ public final class SimOperator {
 
     private boolean stop(@Nullable SimHost host, SimRandom random) {
         SimProcess process = host == null ? null : host.process();
-        NodeHandle handle = process == null || !process.isAlive() ? null : process.node();
+        SimNodeHandle handle = process == null || !process.isAlive() ? null : process.node();
         if (host == null || process == null || handle == null || host.isReverted()) {
             return false;
         }

@@ -16,8 +16,8 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.testkit.check.AppliedHistory;
 import dev.huck.raft.testkit.check.DeterminismCheck;
+import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,7 +39,7 @@ public final class DeterminismCheckingMachine implements Machine {
     private final Machine machine;
     private final Supplier<? extends Machine> fresh;
     private final DeterminismCheck agreement;
-    private final StateMachineFaults trouble;
+    private final StateMachineFaultInjector trouble;
     private final int stateEvery;
     private long position;
     /** The position of the command that ran last, which need not be the highest position. */
@@ -54,7 +54,7 @@ public final class DeterminismCheckingMachine implements Machine {
             String nodeName,
             Supplier<? extends Machine> fresh,
             DeterminismCheck agreement,
-            StateMachineFaults trouble,
+            StateMachineFaultInjector trouble,
             int stateEvery) {
         this.nodeName = nodeName;
         this.machine = fresh.get();
@@ -92,7 +92,7 @@ public final class DeterminismCheckingMachine implements Machine {
     }
 
     private void applied(WriteContext context, String command, String result) {
-        current = AppliedHistory.position(context.index(), context.ordinal());
+        current = StateMachineSafetyCheck.position(context.index(), context.ordinal());
         // Unblocked commands have the last ordinals of an entry, wherever in the entry they run.
         position = Math.max(position, current);
         agreement.applied(nodeName, current, command, result);

@@ -9,8 +9,8 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.testkit.check.AppliedHistory;
-import dev.huck.raft.testkit.check.ClientOperation.OperationType;
+import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
+import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -46,8 +46,8 @@ public final class RegisterMachine implements Machine {
         }
     }
 
-    private final AppliedHistory history;
-    private final StateMachineFaults trouble;
+    private final StateMachineSafetyCheck history;
+    private final StateMachineFaultInjector trouble;
     private final long[] values = new long[KEYS];
     /** The values as they would be without corruption. */
     private final long[] correctValues = new long[KEYS];
@@ -64,7 +64,7 @@ public final class RegisterMachine implements Machine {
      * @param trouble is called in the middle of every write
      * @param newest the newest state machine version that this instance supports
      */
-    public RegisterMachine(AppliedHistory history, StateMachineFaults trouble, int newest) {
+    public RegisterMachine(StateMachineSafetyCheck history, StateMachineFaultInjector trouble, int newest) {
         this.newest = newest;
         this.history = history;
         this.trouble = trouble;
@@ -156,11 +156,11 @@ public final class RegisterMachine implements Machine {
         values[key] = kind.apply(values[key], id);
         correctValues[key] = kind.apply(correctValues[key], id);
         trouble.duringCommand();
-        position = AppliedHistory.position(context.index(), context.ordinal());
+        position = StateMachineSafetyCheck.position(context.index(), context.ordinal());
         long bit = 1L << (position & 63);
         boolean isShown = kind != OperationType.DENY && kind != OperationType.BREAK;
-        StateMachineFaults.BitFlipTarget flip =
-                isShown ? trouble.flip(position) : StateMachineFaults.BitFlipTarget.NONE;
+        StateMachineFaultInjector.BitFlipTarget flip =
+                isShown ? trouble.flip(position) : StateMachineFaultInjector.BitFlipTarget.NONE;
         switch (flip) {
             case VALUE -> values[key] ^= bit;
             case ELSEWHERE -> values[(key + 1) % KEYS] ^= bit;
@@ -177,7 +177,9 @@ public final class RegisterMachine implements Machine {
                 + context.version()
                 + context.random().nextLong());
         history.applied(applied++, position, id, hash);
-        return isShown ? encodeReply(key, flip == StateMachineFaults.BitFlipTarget.RESULT ? bit : 0, true) : NOTHING;
+        return isShown
+                ? encodeReply(key, flip == StateMachineFaultInjector.BitFlipTarget.RESULT ? bit : 0, true)
+                : NOTHING;
     }
 
     private byte[] encodeReply(int key, long turned, boolean isWrite) {

@@ -298,7 +298,7 @@ public final class SimDisk {
      * @param gate the process's crash injector
      * @param cost decides the duration and failures of each operation
      */
-    public Disk mount(IoCrashInjector gate, IoModel cost) {
+    public Disk mount(IoCrashInjector gate, SimIoModel cost) {
         return new MountedDisk(gate, cost);
     }
 
@@ -318,9 +318,9 @@ public final class SimDisk {
 
     private final class MountedDisk implements Disk {
         private final IoCrashInjector gate;
-        private final IoModel cost;
+        private final SimIoModel cost;
 
-        MountedDisk(IoCrashInjector gate, IoModel cost) {
+        MountedDisk(IoCrashInjector gate, SimIoModel cost) {
             this.gate = gate;
             this.cost = cost;
         }
@@ -415,10 +415,10 @@ public final class SimDisk {
 
     private static final class OpenFile implements Disk.File {
         private final IoCrashInjector gate;
-        private final IoModel cost;
+        private final SimIoModel cost;
         private final Inode inode;
 
-        OpenFile(IoCrashInjector gate, IoModel cost, Inode inode) {
+        OpenFile(IoCrashInjector gate, SimIoModel cost, Inode inode) {
             this.gate = gate;
             this.cost = cost;
             this.inode = inode;

@@ -66,8 +66,8 @@ public final class SimEvent {
     }
 
     /** Whether this event is a task of the thread with the given name. */
-    public boolean isTaskOf(String stage) {
-        return kind == EventType.TASK && detail == stage.hashCode();
+    public boolean isTaskOf(String thread) {
+        return kind == EventType.TASK && detail == thread.hashCode();
     }
 
     boolean isBefore(SimEvent other) {

@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 public final class SimLogStore implements LogStore {
     private final SimLog log;
     private final IoCrashInjector gate;
-    private final IoModel cost;
+    private final SimIoModel cost;
     private final Consumer<List<LogPosition>> onPossibleLoss;
 
-    public SimLogStore(SimLog log, IoCrashInjector gate, IoModel cost) {
+    public SimLogStore(SimLog log, IoCrashInjector gate, SimIoModel cost) {
         this(log, gate, cost, acknowledged -> {});
     }
 
@@ -29,7 +29,7 @@ public final class SimLogStore implements LogStore {
      * @param onPossibleLoss is called after each truncation or reset with the entries that had been acknowledged, if the log
      *     had failed or was damaged
      */
-    public SimLogStore(SimLog log, IoCrashInjector gate, IoModel cost, Consumer<List<LogPosition>> onPossibleLoss) {
+    public SimLogStore(SimLog log, IoCrashInjector gate, SimIoModel cost, Consumer<List<LogPosition>> onPossibleLoss) {
         this.onPossibleLoss = onPossibleLoss;
         this.log = log;
         this.gate = gate;

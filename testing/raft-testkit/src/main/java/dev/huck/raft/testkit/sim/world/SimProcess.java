@@ -25,7 +25,7 @@ public final class SimProcess {
     private final Consumer<SimProcess> gaveUp;
     private final List<SimConnection> connections = new ArrayList<>();
     private @Nullable Gateway gateway;
-    private @Nullable NodeHandle node;
+    private @Nullable SimNodeHandle node;
     private @Nullable Machine machine;
     private boolean alive = true;
     private boolean servesClients;
@@ -245,13 +245,13 @@ public final class SimProcess {
         return stopping;
     }
 
-    public void opened(NodeHandle running) {
+    public void opened(SimNodeHandle running) {
         this.node = running;
         host.started();
     }
 
     @Nullable
-    public NodeHandle node() {
+    public SimNodeHandle node() {
         return node;
     }
 
@@ -290,20 +290,20 @@ public final class SimProcess {
     }
 
     /** Handles an exception thrown by a node's task. */
-    void failed(String stage, Throwable cause) {
-        if (stage.equals("open") && cause instanceof HuckException && (hasDiskFailed() || host.isRotten())) {
+    void failed(String thread, Throwable cause) {
+        if (thread.equals("open") && cause instanceof HuckException && (hasDiskFailed() || host.isRotten())) {
             world.trace(host.number(), "can't start: " + cause.getMessage());
             markDiskFailed();
             stopAfterDiskFailure();
             return;
         }
-        if (stage.equals("open") && isBuildTooOld(cause) && outdated.getAsBoolean()) {
+        if (thread.equals("open") && isBuildTooOld(cause) && outdated.getAsBoolean()) {
             world.trace(host.number(), "can't start: its build is too old");
             kill();
             gaveUp.accept(this);
             return;
         }
-        world.violated("node stays up", "n" + (host.number() + 1) + " " + stage + " threw " + text(cause));
+        world.violated("node stays up", "n" + (host.number() + 1) + " " + thread + " threw " + text(cause));
     }
 
     private static boolean isBuildTooOld(Throwable cause) {

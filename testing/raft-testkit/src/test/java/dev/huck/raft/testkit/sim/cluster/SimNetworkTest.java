@@ -9,8 +9,8 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
+import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimEventThread;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -75,8 +75,8 @@ class SimNetworkTest {
         start(1);
         SimProcess dying = start(0);
         SimTransport from = new SimTransport(dying, network);
-        SimEventThread stage = new SimEventThread(world, dying, "log", 0, world.random("stage"), () -> 0, name -> 0);
-        stage.execute(() -> {
+        SimEventThread thread = new SimEventThread(world, dying, "log", 0, world.random("stage"), () -> 0, name -> 0);
+        thread.execute(() -> {
             // After this slow operation the frame leaves a second later, and by then the process is dead.
             world.spend(1_000_000_000L);
             from.send("h1:1", Lane.CONTROL, new byte[] {1});
@@ -103,7 +103,7 @@ class SimNetworkTest {
     @Test
     void damagedFrameIsAnExtraCopyAndOriginalIsUnchanged() {
         byte[] frame = {1, 2, 3, 4};
-        SimNetwork network = new SimNetwork(world, hosts, profile(0, 0, 0, 1), new StateCorruption(world));
+        SimNetwork network = new SimNetwork(world, hosts, profile(0, 0, 0, 1), new StateMachineCorruptionFault(world));
         start(1);
         transport(network, 0).send("h1:1", Lane.CONTROL, frame);
         run();
@@ -112,15 +112,16 @@ class SimNetworkTest {
     }
 
     private SimNetwork network(double loss, double duplicates, double reorder) {
-        return new SimNetwork(world, hosts, profile(loss, duplicates, reorder, 0), new StateCorruption(world));
+        return new SimNetwork(
+                world, hosts, profile(loss, duplicates, reorder, 0), new StateMachineCorruptionFault(world));
     }
 
-    private static RunProfile profile(double loss, double duplicates, double reorder, double damage) {
-        return new RunProfile()
-                .rate(FaultKind.LOSS, loss)
-                .rate(FaultKind.DUPLICATE, duplicates)
-                .rate(FaultKind.REORDER, reorder)
-                .rate(FaultKind.DAMAGE, damage);
+    private static SimulationRunProfile profile(double loss, double duplicates, double reorder, double damage) {
+        return new SimulationRunProfile()
+                .rate(SimFaultKind.LOSS, loss)
+                .rate(SimFaultKind.DUPLICATE, duplicates)
+                .rate(SimFaultKind.REORDER, reorder)
+                .rate(SimFaultKind.DAMAGE, damage);
     }
 
     private SimProcess start(int host) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class SimDiskTest {
     private final SimDisk disk = new SimDisk();
-    private final Disk mounted = disk.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
+    private final Disk mounted = disk.mount(new IoCrashInjector(() -> {}), SimIoModel.NONE);
 
     @Test
     void syncedFileWithSyncedNameSurvivesAnyPowerFailure() throws IOException {
@@ -34,7 +34,7 @@ class SimDiskTest {
         Set<String> fates = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), SimIoModel.NONE);
             write(files, "a", bytes(1, 1024));
             files.open("a").force();
             files.forceFolder("");
@@ -63,7 +63,7 @@ class SimDiskTest {
         boolean lost = false;
         for (int seed = 0; seed < 50; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), SimIoModel.NONE);
             write(files, "a", bytes(1, 10));
             files.open("a").force();
             fresh.powerCut(new SimRandom(seed));
@@ -78,7 +78,7 @@ class SimDiskTest {
     void unsyncedRenameIsKeptOrLostAtomically() throws IOException {
         for (int seed = 0; seed < 50; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), SimIoModel.NONE);
             write(files, "a", bytes(1, 10));
             files.open("a").force();
             write(files, "a.tmp", bytes(2, 10));
@@ -95,7 +95,7 @@ class SimDiskTest {
     @Test
     void killedProcessLosesNoWrittenData() throws IOException {
         IoCrashInjector gate = new IoCrashInjector(() -> {});
-        Disk files = disk.mount(gate, IoModel.NONE);
+        Disk files = disk.mount(gate, SimIoModel.NONE);
         write(files, "a", bytes(1, 700));
         gate.shut();
         assertThrows(SimulatedCrash.class, () -> files.open("a"));
@@ -105,7 +105,7 @@ class SimDiskTest {
     @Test
     void crashDuringWriteLeavesPartOfTheData() throws IOException {
         IoCrashInjector gate = new IoCrashInjector(() -> {});
-        Disk files = disk.mount(gate, IoModel.NONE);
+        Disk files = disk.mount(gate, SimIoModel.NONE);
         Disk.File file = files.open("a");
         gate.arm(1, IoCrashInjector.CrashPoint.INSIDE);
         assertThrows(SimulatedCrash.class, () -> file.write(0, bytes(1, 700), 0, 700));
@@ -117,7 +117,7 @@ class SimDiskTest {
         for (IoCrashInjector.CrashPoint where :
                 List.of(IoCrashInjector.CrashPoint.BEFORE, IoCrashInjector.CrashPoint.AFTER)) {
             IoCrashInjector gate = new IoCrashInjector(() -> {});
-            Disk files = disk.mount(gate, IoModel.NONE);
+            Disk files = disk.mount(gate, SimIoModel.NONE);
             gate.arm(1, where);
             assertThrows(SimulatedCrash.class, () -> files.open("new-" + where));
             assertEquals(
@@ -140,7 +140,7 @@ class SimDiskTest {
         mounted.open("a").force();
         mounted.forceFolder("");
         write(mounted, "a", bytes(2, 10));
-        Disk left = disk.afterPowerCut().mount(new IoCrashInjector(() -> {}), IoModel.NONE);
+        Disk left = disk.afterPowerCut().mount(new IoCrashInjector(() -> {}), SimIoModel.NONE);
         assertArrayEquals(bytes(1, 10), read(left, "a"));
         assertArrayEquals(bytes(2, 10), read("a"));
     }

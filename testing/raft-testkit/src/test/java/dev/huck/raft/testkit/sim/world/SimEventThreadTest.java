@@ -16,14 +16,14 @@ class SimEventThreadTest {
     private final SimHost host = new SimHost(0, "a:1", world.random("host"));
     private final SimProcess process = new SimProcess(world, host, 0, dead -> {}, dead -> {});
     private final List<String> done = new ArrayList<>();
-    private int stages;
+    private int threadCount;
 
     @Test
     void tasksRunInSubmissionOrder() {
-        EventThread stage = stage("loop");
+        EventThread thread = thread("loop");
         for (int i = 0; i < 100; i++) {
             String name = String.valueOf(i);
-            stage.execute(() -> done.add(name));
+            thread.execute(() -> done.add(name));
         }
         run();
         for (int i = 0; i < 100; i++) {
@@ -33,8 +33,8 @@ class SimEventThreadTest {
 
     @Test
     void taskSubmittedAfterSlowOperationRunsLaterInVirtualTime() {
-        EventThread slow = stage("log");
-        EventThread fast = stage("loop");
+        EventThread slow = thread("log");
+        EventThread fast = thread("loop");
         slow.execute(() -> {
             world.spend(50 * MILLI);
             fast.execute(() -> done.add("after the sync"));
@@ -46,9 +46,9 @@ class SimEventThreadTest {
 
     @Test
     void threadIsBusyWhileATaskSpendsTime() {
-        EventThread stage = stage("log");
-        stage.execute(() -> world.spend(50 * MILLI));
-        stage.execute(() -> done.add(String.valueOf(world.now() >= 50 * MILLI)));
+        EventThread thread = thread("log");
+        thread.execute(() -> world.spend(50 * MILLI));
+        thread.execute(() -> done.add(String.valueOf(world.now() >= 50 * MILLI)));
         run();
         assertEquals(List.of("true"), done);
     }
@@ -60,11 +60,12 @@ class SimEventThreadTest {
     @Test
     void stalledThreadRunsNoTaskUntilTheStallEnds() {
         long[] stall = {50 * MILLI};
-        EventThread slow = new SimEventThread(world, process, "log", stages++, world.random("log"), () -> 0, any -> {
-            long once = stall[0];
-            stall[0] = 0;
-            return once;
-        });
+        EventThread slow =
+                new SimEventThread(world, process, "log", threadCount++, world.random("log"), () -> 0, any -> {
+                    long once = stall[0];
+                    stall[0] = 0;
+                    return once;
+                });
         boolean[] handedOver = new boolean[1];
         slow.execute(() -> {
             handedOver[0] = true;
@@ -77,18 +78,18 @@ class SimEventThreadTest {
 
     @Test
     void cancelledTimerDoesNotFire() {
-        EventThread stage = stage("loop");
-        EventThread.Timer timer = stage.schedule(5 * MILLI, () -> done.add("fired"));
-        stage.schedule(MILLI, timer::cancel);
+        EventThread thread = thread("loop");
+        EventThread.Timer timer = thread.schedule(5 * MILLI, () -> done.add("fired"));
+        thread.schedule(MILLI, timer::cancel);
         run();
         assertEquals(List.of(), done);
     }
 
     @Test
     void tasksOfDeadProcessDoNotRun() {
-        EventThread stage = stage("loop");
-        stage.execute(() -> {
-            stage.execute(() -> done.add("too late"));
+        EventThread thread = thread("loop");
+        thread.execute(() -> {
+            thread.execute(() -> done.add("too late"));
             process.kill();
         });
         run();
@@ -97,18 +98,18 @@ class SimEventThreadTest {
 
     @Test
     void resumedProcessRunsOverdueTasksInOrder() {
-        EventThread stage = stage("loop");
+        EventThread thread = thread("loop");
         process.pause();
         world.scheduleIn(100 * MILLI, SimEvent.EventType.FAULT, 0, process::resume);
-        stage.schedule(30 * MILLI, () -> done.add("second " + (world.now() >= 100 * MILLI)));
-        stage.schedule(20 * MILLI, () -> done.add("first " + (world.now() >= 100 * MILLI)));
+        thread.schedule(30 * MILLI, () -> done.add("second " + (world.now() >= 100 * MILLI)));
+        thread.schedule(20 * MILLI, () -> done.add("first " + (world.now() >= 100 * MILLI)));
         run();
         assertEquals(List.of("first true", "second true"), done);
     }
 
     @Test
     void exceptionThrownByTaskIsAViolation() {
-        stage("loop").execute(() -> {
+        thread("loop").execute(() -> {
             throw new IllegalStateException("boom");
         });
         run();
@@ -116,8 +117,8 @@ class SimEventThreadTest {
         assertTrue(String.valueOf(world.violation()).contains("boom"), world.violation());
     }
 
-    private SimEventThread stage(String name) {
-        return new SimEventThread(world, process, name, stages++, world.random(name), () -> 0, any -> 0);
+    private SimEventThread thread(String name) {
+        return new SimEventThread(world, process, name, threadCount++, world.random(name), () -> 0, any -> 0);
     }
 
     private void run() {

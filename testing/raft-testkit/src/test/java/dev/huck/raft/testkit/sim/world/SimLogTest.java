@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 class SimLogTest {
     private final SimLog log = new SimLog();
     private final IoCrashInjector gate = new IoCrashInjector(() -> {});
-    private final SimLogStore store = new SimLogStore(log, gate, IoModel.NONE);
+    private final SimLogStore store = new SimLogStore(log, gate, SimIoModel.NONE);
 
     @Test
     void powerFailureKeepsAllSyncedChangesAndAPrefixOfTheRest() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 500; round++) {
             SimLog log = new SimLog();
-            SimLogStore store = new SimLogStore(log, new IoCrashInjector(() -> {}), IoModel.NONE);
+            SimLogStore store = new SimLogStore(log, new IoCrashInjector(() -> {}), SimIoModel.NONE);
             List<String> states = new ArrayList<>();
             states.add(describe(log));
             int synced = 0;
@@ -74,7 +74,7 @@ class SimLogTest {
         Set<Long> left = new TreeSet<>();
         for (int seed = 0; seed < 100; seed++) {
             SimLog log = new SimLog();
-            new SimLogStore(log, new IoCrashInjector(() -> {}), IoModel.NONE)
+            new SimLogStore(log, new IoCrashInjector(() -> {}), SimIoModel.NONE)
                     .append(List.of(entry(1, 1), entry(2, 1), entry(3, 1)));
             log.powerCut(new SimRandom(seed));
             left.add(log.last().index());

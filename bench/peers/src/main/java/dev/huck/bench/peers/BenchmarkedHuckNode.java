@@ -1,0 +1,69 @@
+package dev.huck.bench.peers;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.Snapshot;
+import java.io.DataInput;
+import java.io.IOException;
+
+/** A Huck node embedded as the README shows, with default options except for the log store. */
+final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
+    private final int members;
+    private final Node node;
+    private final Client client;
+
+    BenchmarkedHuckNode(String backend, BenchmarkedNodeConfig config, ReplicatedCounter sum) {
+        members = config.ports().size();
+        Options.Builder options = Options.builder()
+                .directory(config.folder())
+                .address(config.address())
+                .backend(backend)
+                .durability(Durability.HIGH);
+        if (config.number() > 0) {
+            options.join(config.addresses().get(0));
+        }
+        node = Node.open(options.build(), () -> new CounterStateMachine(sum));
+        client = node.client();
+    }
+
+    @Override
+    public boolean isLeader() {
+        NodeStatus status = node.status();
+        return status.role() == Role.LEADER
+                && status.members().stream().filter(MemberInfo::voter).count() == members;
+    }
+
+    @Override
+    public void submit(byte[] command, CommandCallback answer) {
+        client.send("add", command)
+                .thenAccept(result -> answer.onComplete(result instanceof Result.Error error ? error.message() : null));
+    }
+
+    private record CounterStateMachine(ReplicatedCounter sum) implements Machine {
+        @Override
+        public void command(Applier applier, Command command) {
+            applier.write(context -> sum.add(command.buffer(0)), Reply::integer);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = sum.get();
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            sum.set(in.readLong());
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.huck.bench.peers;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.JRaftUtils;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import java.nio.ByteBuffer;
+
+/**
+ * A SOFAJRaft node with its own transport (Bolt) and its own log (RocksDB), which is synced by default.
+ *
+ * <p>SOFAJRaft's user guide ("Performance optimization suggestions") recommends larger batches and buffers for
+ * throughput. Both keep their defaults here: batches of 128 and 512 were no faster than batches of 32, and 1,024
+ * commands do not fill the buffers.
+ */
+final class BenchmarkedSofaJRaftNode implements BenchmarkedRaftNode {
+    private final Node node;
+
+    BenchmarkedSofaJRaftNode(BenchmarkedNodeConfig config, ReplicatedCounter sum) {
+        System.setProperty("sofa.middleware.log.disable", "true"); // Bolt's logging needs an older Logback.
+        NodeOptions options = new NodeOptions();
+        options.setInitialConf(JRaftUtils.getConfiguration(String.join(",", config.addresses())));
+        options.setFsm(new CounterStateMachine(sum));
+        options.setLogUri(config.folder().resolve("log").toString());
+        options.setRaftMetaUri(config.folder().resolve("meta").toString());
+        tune(options.getRaftOptions());
+        node = new RaftGroupService("bench", JRaftUtils.getPeerId(config.address()), options).start();
+    }
+
+    private static void tune(RaftOptions options) {
+        options.setOpenStatistics(false); // Disables RocksDB's statistics.
+        // By default votes are not synced, and may be lost in a power failure. Syncing them costs nothing while the
+        // leader is stable.
+        options.setSyncMeta(true);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return node.isLeader();
+    }
+
+    @Override
+    public void submit(byte[] command, CommandCallback answer) {
+        node.apply(new Task(
+                ByteBuffer.wrap(command), status -> answer.onComplete(status.isOk() ? null : status.getErrorMsg())));
+    }
+
+    private static final class CounterStateMachine extends StateMachineAdapter {
+        private final ReplicatedCounter sum;
+
+        CounterStateMachine(ReplicatedCounter sum) {
+            this.sum = sum;
+        }
+
+        @Override
+        public void onApply(Iterator entries) {
+            for (; entries.hasNext(); entries.next()) {
+                sum.add(entries.getData());
+                Closure done = entries.done();
+                if (done != null) {
+                    done.run(Status.OK());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.huck.bench.scenarios.support;
+
+import dev.huck.bench.cluster.BenchmarkedHuckCluster;
+import dev.huck.bench.cluster.HuckNodeProcess;
+import dev.huck.bench.cluster.NodeLauncher;
+import dev.huck.bench.cluster.RedisBaselineServer;
+import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.bench.load.ResourceUsage;
+import dev.huck.harness.ChildProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** Starts the servers of a scenario, and scales its durations for {@code --quick}. */
+public final class BenchmarkScenarioContext {
+    /** The factor by which {@code --quick} scales the duration of measurements. */
+    private static final double QUICK_FRACTION = 0.2;
+
+    private static final String G1_FLAGS = "-XX:+UseG1GC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
+
+    private final ChildProcesses children;
+    private final NodeLauncher launcher;
+    private final Path folder;
+    private final boolean quick;
+    private int started;
+
+    /**
+     * Creates a context in which no server has been started.
+     *
+     * @param folder the folder for all files of the scenario
+     */
+    public BenchmarkScenarioContext(ChildProcesses children, NodeLauncher launcher, Path folder, boolean quick) {
+        this.children = children;
+        this.launcher = launcher;
+        this.folder = folder;
+        this.quick = quick;
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    public boolean isQuick() {
+        return quick;
+    }
+
+    /** Scales a duration of a full run to this run: shorter with {@code --quick}, otherwise unchanged. */
+    public double seconds(double fullSeconds) {
+        return quick ? QUICK_FRACTION * fullSeconds : fullSeconds;
+    }
+
+    public BenchmarkedHuckCluster cluster(int size, String... options) throws IOException {
+        return new BenchmarkedHuckCluster(children, launcher, nextServerFolder(), size, List.of(options));
+    }
+
+    /**
+     * Starts three nodes for gigabytes of data, with a garbage collector whose pauses are shorter than an election
+     * timeout. Snapshots are disabled, because {@link #redis} does not rewrite its append-only file either.
+     */
+    public BenchmarkedHuckCluster largeCluster() throws IOException {
+        List<String> options = List.of("--snapshot-every", "1000gb");
+        return new BenchmarkedHuckCluster(
+                children, launcher.withDefaultFlags(G1_FLAGS), nextServerFolder(), 3, options);
+    }
+
+    /** Starts a single node without waiting for it to answer. */
+    public HuckNodeProcess node(String... options) throws IOException {
+        return new HuckNodeProcess(children, launcher, nextServerFolder(), List.of(options));
+    }
+
+    public RedisBaselineServer redis() throws IOException {
+        if (!RedisBaselineServer.isInstalled()) {
+            throw new ScenarioSkippedException("there is no redis-server on the PATH");
+        }
+        return new RedisBaselineServer(children, nextServerFolder(), "always");
+    }
+
+    /** Copies the nodes' logs, which explain a failure better than its message. */
+    public void keepLogs(Path into) throws IOException {
+        Files.createDirectories(into);
+        try (Stream<Path> files = Files.find(folder, 3, (file, any) -> file.endsWith("err"))) {
+            for (Path file : files.toList()) {
+                String name = folder.getFileName() + "/" + folder.relativize(file.resolveSibling(""));
+                Files.copy(file, into.resolve(name.replace('/', '-') + ".log"), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    private Path nextServerFolder() {
+        return folder.resolve("server" + ++started);
+    }
+
+    /** Leaves a server idle for the given time, and returns the total resources that it used meanwhile. */
+    public static ResourceUsage measureIdle(ServerUnderTest server, double seconds) throws IOException {
+        ResourceMonitor watch = server.resourceMonitor();
+        watch.begin();
+        sleep(seconds);
+        return watch.end(1);
+    }
+
+    public static void sleep(double seconds) {
+        long end = System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+}

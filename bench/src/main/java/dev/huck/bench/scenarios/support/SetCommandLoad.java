@@ -1,0 +1,82 @@
+package dev.huck.bench.scenarios.support;
+
+import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.load.LoadGenerator;
+import dev.huck.bench.load.LoadResult;
+import dev.huck.bench.load.LoadSpec;
+import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.harness.Await;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A load of SET commands, as used by the scenarios.
+ *
+ * @param size the size of a value, in bytes
+ * @param rate SETs per second; 0 for as many as the server can handle
+ */
+public record SetCommandLoad(int connections, int pipeline, int size, long keys, double rate) {
+    /** The load of the base case of {@code huck-bench cluster}. */
+    public static final SetCommandLoad BASE = new SetCommandLoad(50, 16, 100, 100_000, 0);
+
+    private static final double FILL_RUN_SECONDS = 0.1;
+    /** A fixed-rate measurement is valid only if the server answers at least this fraction of the requested rate. */
+    private static final double MIN_ACHIEVED_RATE_FRACTION = 0.95;
+
+    public SetCommandLoad withConnections(int otherConnections, int otherPipeline) {
+        return new SetCommandLoad(otherConnections, otherPipeline, size, keys, rate);
+    }
+
+    public SetCommandLoad withKeys(long otherKeys) {
+        return new SetCommandLoad(connections, pipeline, size, otherKeys, rate);
+    }
+
+    public SetCommandLoad withValueSize(int otherSize) {
+        return new SetCommandLoad(connections, pipeline, otherSize, keys, rate);
+    }
+
+    public SetCommandLoad withRate(double otherRate) {
+        return new SetCommandLoad(connections, pipeline, size, keys, otherRate);
+    }
+
+    /** Sets each key once. The operation is retried, because a new cluster on a busy host may change its leader. */
+    public void fill(ServerUnderTest server) throws IOException {
+        Await.retrying("server that accepts " + keys + " keys", () -> run(server, true, FILL_RUN_SECONDS));
+    }
+
+    /** Warms up a new server while its JVMs compile. */
+    public void warmUp(ServerUnderTest server, double seconds) throws IOException {
+        Await.retrying("server to warm up", () -> run(server, false, seconds));
+    }
+
+    public LoadResult run(ServerUnderTest server, double seconds) throws IOException {
+        return run(server, false, seconds);
+    }
+
+    /** CPU time of the server per SET, in microseconds. */
+    public double cpuMicrosPerSet(ServerUnderTest server, double seconds) throws IOException {
+        LoadResult result = run(server, seconds);
+        if (result.perSecond() < MIN_ACHIEVED_RATE_FRACTION * rate) {
+            throw new IOException(
+                    "the load was %,.0f SETs per second, but only %,.0f were answered, so the result is not valid"
+                            .formatted(rate, result.perSecond()));
+        }
+        return result.usage().serverMicros();
+    }
+
+    private LoadResult run(ServerUnderTest server, boolean fill, double seconds) throws IOException {
+        LoadSpec load = new LoadSpec(
+                List.of(server.address()),
+                connections,
+                pipeline,
+                LoadOperationMix.SET,
+                size,
+                keys,
+                fill,
+                0,
+                seconds,
+                rate,
+                null);
+        return LoadGenerator.run(load, server.resourceMonitor());
+    }
+}

@@ -1,0 +1,104 @@
+package dev.huck.example.clone.btree;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree.OverwriteListener;
+
+/** A leaf of the B+ tree, which holds keys and their values. */
+final class BTreeLeafNode extends BTreeNode {
+    ByteStringList values;
+    /** One mark bit for each entry; see {@link BTreeLeafMarkBits}. */
+    private long marks;
+
+    BTreeLeafNode(long epoch, BTreeNodeKeys keys, ByteStringList values, long marks) {
+        super(epoch, keys);
+        this.values = values;
+        this.marks = marks;
+    }
+
+    @Override
+    int size() {
+        return keys.count();
+    }
+
+    @Override
+    long entries() {
+        return keys.count();
+    }
+
+    @Override
+    long bytes() {
+        long sum = 0;
+        for (int at = 0; at < keys.count(); at++) {
+            sum += bytes(at);
+        }
+        return sum;
+    }
+
+    long bytes(int at) {
+        return (long) keys.length(at) + values.length(at);
+    }
+
+    @Override
+    byte[] separatorKey(int from) {
+        return keys.get(from);
+    }
+
+    /** Returns the index of the first key that is greater than or equal to the given key. */
+    int lowerBound(byte[] key) {
+        int found = keys.find(key);
+        return found < 0 ? -found - 1 : found;
+    }
+
+    boolean isMarked(int at) {
+        return BTreeLeafMarkBits.has(marks, at);
+    }
+
+    void insert(int at, byte[] key, byte[] value, boolean mark) {
+        keys = keys.with(at, key);
+        values = values.insert(at, value);
+        marks = BTreeLeafMarkBits.insert(marks, at, mark);
+    }
+
+    /** Replaces the value at an index with an unmarked value. */
+    void set(int at, byte[] key, byte[] value, OverwriteListener overwritten) {
+        if (isMarked(at)) {
+            overwritten.marked(key, values.get(at));
+            marks = BTreeLeafMarkBits.set(marks, at, false);
+        }
+        values = values.set(at, value);
+    }
+
+    /** Replaces the value at an index with a marked value. */
+    void mark(int at, byte[] value) {
+        marks = BTreeLeafMarkBits.set(marks, at, true);
+        values = values.set(at, value);
+    }
+
+    void removeAt(int at) {
+        keys = keys.without(at);
+        values = values.remove(at);
+        marks = BTreeLeafMarkBits.remove(marks, at);
+    }
+
+    @Override
+    BTreeLeafNode copy(CopyOnWriteTracker captures) {
+        return new BTreeLeafNode(captures.epoch(), keys.markShared(), values.copy(captures), marks);
+    }
+
+    @Override
+    BTreeLeafNode splitOff(int from) {
+        int count = keys.count();
+        BTreeLeafNode rest =
+                new BTreeLeafNode(epoch, keys.slice(from, count), values.slice(from, count), marks >>> from);
+        keys = keys.slice(0, from);
+        values = values.slice(0, from);
+        marks = BTreeLeafMarkBits.first(marks, from);
+        return rest;
+    }
+
+    @Override
+    void append(BTreeNode right, byte[] bound) {
+        marks |= ((BTreeLeafNode) right).marks << keys.count();
+        keys = keys.concat(right.keys);
+        values = values.concat(((BTreeLeafNode) right).values);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.huck.example.clone.btree;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A view of the tree entries whose keys start with a prefix. The methods take and return keys without that prefix. */
+public final class BTreePrefixView {
+    private final CopyOnWriteBTree tree;
+    private final byte[] prefix;
+
+    public BTreePrefixView(CopyOnWriteBTree tree, byte[] prefix) {
+        this.tree = tree;
+        this.prefix = prefix;
+    }
+
+    public byte @Nullable [] get(byte[] key) {
+        return tree.get(at(prefix, key));
+    }
+
+    public void put(byte[] key, byte[] value) {
+        tree.put(at(prefix, key), value);
+    }
+
+    public byte @Nullable [] remove(byte[] key) {
+        return tree.remove(at(prefix, key));
+    }
+
+    public void clear() {
+        tree.remove(prefix, end(prefix));
+    }
+
+    /** Removes all entries up to and including the given key. */
+    public void removeThrough(byte[] key) {
+        byte[] last = at(prefix, key);
+        tree.remove(prefix, Arrays.copyOf(last, last.length + 1));
+    }
+
+    /** Returns the sub-range whose prefix is this prefix followed by the given bytes. */
+    public BTreePrefixView within(byte[] more) {
+        return new BTreePrefixView(tree, at(prefix, more));
+    }
+
+    public long size() {
+        return size(tree, prefix);
+    }
+
+    public static long size(ReadableBTree tree, byte[] prefix) {
+        return tree.rank(end(prefix)) - tree.rank(prefix);
+    }
+
+    /** Returns the number of keys in this range that sort before the given key, which need not exist. */
+    public long rank(byte[] key) {
+        return tree.rank(at(prefix, key)) - tree.rank(prefix);
+    }
+
+    /** Returns the key at a zero-based position in this range. */
+    public byte[] nth(long rank) {
+        return without(prefix, tree.nth(tree.rank(prefix) + rank));
+    }
+
+    /**
+     * Visits the entries in order, starting at {@code from}, which need not exist. The visitor must not modify the
+     * tree.
+     */
+    public void visit(byte[] from, CopyOnWriteBTree.EntryVisitor visitor) {
+        visit(tree, prefix, from, visitor);
+    }
+
+    public static void visit(ReadableBTree tree, byte[] prefix, byte[] from, CopyOnWriteBTree.EntryVisitor visitor) {
+        tree.visit(at(prefix, from), (key, marked, bytes, offset, length) -> {
+            boolean isHere =
+                    key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+            return isHere && visitor.entry(without(prefix, key), marked, bytes, offset, length);
+        });
+    }
+
+    private static byte[] at(byte[] prefix, byte[] key) {
+        byte[] whole = Arrays.copyOf(prefix, prefix.length + key.length);
+        System.arraycopy(key, 0, whole, prefix.length, key.length);
+        return whole;
+    }
+
+    private static byte[] without(byte[] prefix, byte[] key) {
+        return Arrays.copyOfRange(key, prefix.length, key.length);
+    }
+
+    /** Returns an exclusive upper bound for all keys that have the prefix. */
+    private static byte[] end(byte[] prefix) {
+        byte[] end = prefix.clone();
+        int at = end.length - 1;
+        while (++end[at] == 0) {
+            at--; // The byte overflowed, so carry into the previous byte.
+        }
+        return end;
+    }
+}

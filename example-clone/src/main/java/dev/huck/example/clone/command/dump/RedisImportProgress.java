@@ -1,0 +1,103 @@
+package dev.huck.example.clone.command.dump;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of an import, which is replicated with the data and included in snapshots.
+ *
+ * @param run the ID of the import run whose steps are accepted; empty if no import is in progress
+ * @param step the number of the last applied step
+ * @param note the text that the importer sent with the last applied step
+ * @param failure the reason why further steps are refused; empty if no step has failed
+ * @param last the most recent fragment of the next step; null if no fragment has arrived
+ */
+public record RedisImportProgress(String run, long step, String note, String failure, @Nullable StepFragment last) {
+    static final RedisImportProgress NONE = new RedisImportProgress("", 0, "", "", null);
+
+    /**
+     * A fragment of an import step, linked to the previous fragment. The class is not a record, because the generated
+     * methods would recurse through the whole chain.
+     */
+    public static final class StepFragment {
+        private final @Nullable StepFragment before;
+        private final byte[] bytes;
+        private final int end;
+
+        private StepFragment(@Nullable StepFragment before, byte[] bytes) {
+            this.before = before;
+            this.bytes = bytes;
+            end = (before == null ? 0 : before.end) + bytes.length;
+        }
+    }
+
+    public boolean isActive() {
+        return !run.isEmpty();
+    }
+
+    /** Returns a copy with the given run ID and without the fragments of an incomplete step. */
+    RedisImportProgress withRun(String other) {
+        return new RedisImportProgress(other, step, note, failure, null);
+    }
+
+    RedisImportProgress withFragment(byte[] piece, boolean isFirst) {
+        return new RedisImportProgress(run, step, note, failure, new StepFragment(isFirst ? null : last, piece));
+    }
+
+    RedisImportProgress next(String newNote) {
+        return new RedisImportProgress(run, step + 1, newNote, "", null);
+    }
+
+    RedisImportProgress failed(String reason) {
+        return new RedisImportProgress(run, step, note, reason, null);
+    }
+
+    /** Returns the number of bytes of the next step that have arrived. */
+    int received() {
+        return last == null ? 0 : last.end;
+    }
+
+    byte[] joined() {
+        ByteBuffer all = ByteBuffer.allocate(received());
+        for (StepFragment piece = last; piece != null; piece = piece.before) {
+            all.put(piece.end - piece.bytes.length, piece.bytes);
+        }
+        return all.array();
+    }
+
+    /**
+     * Writes the snapshot section that follows the scripts. The section is omitted unless an import is in progress or
+     * another section follows.
+     */
+    public void write(DataOutput out, boolean hasLaterSection) throws IOException {
+        if (isActive() || hasLaterSection) {
+            out.writeUTF(run);
+            out.writeLong(step);
+            out.writeUTF(note);
+            out.writeUTF(failure);
+            out.writeInt(received());
+            out.write(joined());
+        }
+    }
+
+    static RedisImportProgress read(DataInput in) throws IOException {
+        String run;
+        try {
+            run = in.readUTF();
+        } catch (EOFException e) {
+            return NONE;
+        }
+        RedisImportProgress progress = new RedisImportProgress(run, in.readLong(), in.readUTF(), in.readUTF(), null);
+        for (int left = in.readInt(); left > 0; ) {
+            byte[] piece = new byte[Math.min(left, 1 << 20)];
+            in.readFully(piece);
+            progress = progress.withFragment(piece, false);
+            left -= piece.length;
+        }
+        return progress;
+    }
+}

@@ -1,0 +1,144 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.raft.api.Command;
+import java.io.ByteArrayOutputStream;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded queue of command batches between the thread that reads the source and the thread that sends to the cluster.
+ * Commands that arrive during a send form the next batches, and the reader blocks while the queue is full.
+ */
+final class MigrationBatchQueue {
+    /**
+     * The size at which a batch is closed. A batch is applied atomically, so this size bounds how long the batch delays
+     * other work on the nodes.
+     */
+    static final int BATCH_BYTES = 128 << 10;
+
+    private static final int MAX_QUEUED_BYTES = 8 * BATCH_BYTES;
+
+    /** A command with the number of the database in which it runs. */
+    record DatabaseCommand(int database, Command command) {}
+
+    /**
+     * A batch of commands in the encoding of the Raft log.
+     *
+     * @param position the replication position of the source after these commands; null in the middle of a dump
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record CommandBatch(byte[] commands, @Nullable RedisReplicationPosition position) {}
+
+    private final List<CommandBatch> full = new ArrayList<>();
+    private ByteArrayOutputStream open = new ByteArrayOutputStream();
+    private boolean isOpen;
+    private int database;
+    private @Nullable RedisReplicationPosition position;
+    private long queuedBytes;
+
+    private boolean isComplete;
+    private @Nullable MigrationException failure;
+
+    /**
+     * Adds commands that must stay together in one batch. The list may be empty if only the replication position
+     * advances.
+     */
+    synchronized void add(List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after)
+            throws InterruptedIOException {
+        try {
+            while (queuedBytes >= MAX_QUEUED_BYTES) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+        }
+        for (DatabaseCommand each : commands) {
+            if (open.size() == 0 || each.database() != database) {
+                database = each.database();
+                write(Command.of("select", database));
+            }
+            write(each.command());
+        }
+        position = after;
+        isOpen = true;
+        if (open.size() >= BATCH_BYTES) {
+            seal();
+        }
+        notifyAll();
+    }
+
+    private void write(Command command) {
+        ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
+        command.encode(bytes);
+        open.writeBytes(bytes.array());
+        queuedBytes += bytes.capacity();
+    }
+
+    private void seal() {
+        full.add(new CommandBatch(open.toByteArray(), position));
+        open = new ByteArrayOutputStream();
+        isOpen = false;
+    }
+
+    /** Marks the end of the input, either because everything was read or because the reader failed. */
+    synchronized void end(@Nullable MigrationException reason) {
+        isComplete = true;
+        failure = reason;
+        notifyAll();
+    }
+
+    /**
+     * Removes and returns all queued batches, waiting up to the given time for the first batch.
+     *
+     * @return an empty list on timeout; null after the last batch
+     * @throws MigrationException after the last batch, if the reader has failed
+     */
+    @SuppressWarnings("WaitNotInLoop") // a spurious wakeup is harmless
+    synchronized @Nullable List<CommandBatch> take(long millis) throws InterruptedException {
+        if (!isOpen && full.isEmpty()) {
+            if (failure != null) {
+                throw failure;
+            } else if (isComplete) {
+                return null;
+            }
+            wait(millis);
+        }
+        if (isOpen) {
+            seal();
+        }
+        List<CommandBatch> taken = List.copyOf(full);
+        full.clear();
+        queuedBytes = 0;
+        notifyAll();
+        return taken;
+    }
+
+    /** Reads commands from a source and adds them to the queue. */
+    interface CommandProducer {
+        void read() throws Exception;
+    }
+
+    /** Starts a thread that fills the queue from the given producer. */
+    void startProducer(CommandProducer reader) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        reader.read();
+                        end(null);
+                    } catch (MigrationException e) {
+                        end(e);
+                    } catch (OutOfMemoryError e) {
+                        end(new MigrationException(
+                                "a value is too large for this program's memory: set HUCK_JVM=-Xmx4g, or more"));
+                    } catch (Exception | Error e) {
+                        end(new MigrationException(MigrationException.reason(e)));
+                    }
+                },
+                "reader");
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

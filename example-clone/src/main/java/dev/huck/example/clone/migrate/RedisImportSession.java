@@ -1,0 +1,132 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import dev.huck.raft.api.Command;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The client side of one import run. Each batch is a numbered step, and the cluster applies only the next step of the
+ * current run. So resending a step after any connection failure is safe.
+ */
+final class RedisImportSession {
+    /** An upper bound on the size of an {@code IMPORT STEP} command without its payload. */
+    static final int STEP_OVERHEAD_BYTES = 400;
+
+    private static final int MAX_IN_FLIGHT = 16;
+
+    /** The action to take if the cluster already has data. */
+    enum ExistingDataPolicy {
+        REFUSE,
+        REPLACE,
+        MERGE
+    }
+
+    private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    private final MigrationTargetClient cluster;
+    /** The number of the last step that is known to be applied. */
+    private long step;
+    /** Whether later steps may have been applied as well. */
+    private boolean isInDoubt;
+
+    RedisImportSession(MigrationTargetClient cluster) {
+        this.cluster = cluster;
+    }
+
+    RedisImportStatus status() throws InterruptedException {
+        return cluster.retry(this::fetchStatus);
+    }
+
+    private RedisImportStatus fetchStatus() throws IOException {
+        return RedisImportStatus.of(cluster.call("IMPORT", "STATUS"));
+    }
+
+    /**
+     * Begins the import, after which the cluster accepts writes only from this run. The policy decides whether existing
+     * data is an error, is deleted or is kept.
+     */
+    void begin(ExistingDataPolicy existingData) throws InterruptedException {
+        cluster.retry(() -> existingData == ExistingDataPolicy.REFUSE
+                ? cluster.call("IMPORT", "BEGIN", id)
+                : cluster.call("IMPORT", "BEGIN", id, "ANYWAY"));
+        if (existingData == ExistingDataPolicy.REPLACE) {
+            cluster.retry(() -> cluster.call("IMPORT", "FLUSH", id));
+        }
+    }
+
+    /**
+     * Takes over from an earlier run, whose steps the cluster refuses from then on. Returns the progress of the earlier
+     * run.
+     */
+    RedisImportStatus resume(RedisImportStatus earlier) throws InterruptedException {
+        RedisImportStatus status =
+                RedisImportStatus.of(cluster.retry(() -> cluster.call("IMPORT", "RESUME", id, earlier.run())));
+        step = status.step();
+        return status;
+    }
+
+    /** Ends the import, so that the cluster accepts writes from all clients again. */
+    void end() throws InterruptedException {
+        cluster.retry(() -> cluster.call("IMPORT", "END", id));
+    }
+
+    /**
+     * Sends batches and has the cluster apply each exactly once. With an empty list, only checks that the import is
+     * still active.
+     *
+     * @return false if another client has ended the import
+     */
+    boolean apply(List<CommandBatch> batches) throws InterruptedException {
+        long before = step;
+        return cluster.retry(() -> {
+            if ((isInDoubt || batches.isEmpty()) && !isStillActive()) {
+                return false;
+            }
+            isInDoubt = true;
+            send(batches.subList((int) (step - before), batches.size()));
+            isInDoubt = false;
+            step = before + batches.size();
+            return true;
+        });
+    }
+
+    private boolean isStillActive() throws IOException {
+        RedisImportStatus status = fetchStatus();
+        if (!status.isImporting()) {
+            return false;
+        } else if (!status.run().equals(id)) {
+            throw new MigrationException("another import or follow has taken over this cluster");
+        } else if (!status.failure().isEmpty()) {
+            throw new MigrationException(status.failure());
+        }
+        step = status.step();
+        return true;
+    }
+
+    private void send(List<CommandBatch> batches) throws IOException {
+        int piece = cluster.maxCommand() - STEP_OVERHEAD_BYTES;
+        List<Command> commands = new ArrayList<>();
+        long number = step;
+        for (CommandBatch batch : batches) {
+            byte[] all = batch.commands();
+            RedisReplicationPosition position = batch.position();
+            String note = position == null ? "" : position.toNote();
+            number++;
+            int from = 0;
+            do {
+                byte[] bytes = Arrays.copyOfRange(all, from, from + Math.min(piece, all.length - from));
+                commands.add(Command.of("IMPORT", "STEP", id, number, note, from, all.length, bytes));
+                from += bytes.length;
+                if (commands.size() == MAX_IN_FLIGHT) {
+                    cluster.call(commands);
+                    commands.clear();
+                }
+            } while (from < all.length);
+        }
+        cluster.call(commands);
+    }
+}

@@ -1,0 +1,25 @@
+package dev.huck.example.clone.migrate;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A position in the replication stream that a Redis server sends to its replicas.
+ *
+ * @param replicationId the replication ID of the stream
+ * @param offset the number of bytes of the stream before this position
+ * @param database the database that is selected at this position
+ */
+record RedisReplicationPosition(String replicationId, long offset, int database) {
+    /** Parses the result of {@link #toNote}. Returns null for the empty note of an incomplete copy. */
+    static @Nullable RedisReplicationPosition of(String note) {
+        String[] words = note.split(" ", -1);
+        return words.length == 3
+                ? new RedisReplicationPosition(words[0], Long.parseLong(words[1]), Integer.parseInt(words[2]))
+                : null;
+    }
+
+    /** Formats the position as the note that the cluster stores with an import step. */
+    String toNote() {
+        return replicationId + " " + offset + " " + database;
+    }
+}

@@ -1,0 +1,155 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.example.clone.rdb.RdbException;
+import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.raft.api.Command;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads from a Redis server as its replica and puts the received commands into batches. After a disconnect it opens a
+ * new {@link RedisReplicationLink}.
+ */
+final class RedisReplicationReader implements RedisReplicationLink.ReplicationListener {
+    private static final long PAUSE_MILLIS = 500;
+
+    private final ServerEndpoint source;
+    private final MigrationBatchQueue batches;
+    private final MigrationProgressPrinter printer;
+    private final RdbToCommands dump;
+
+    /** The position after the last command that was added to a batch; null until the whole dump has been added. */
+    private @Nullable RedisReplicationPosition position;
+
+    private int database;
+    /** The commands received since {@code MULTI}; null outside of a transaction. */
+    private @Nullable List<DatabaseCommand> transaction;
+
+    private boolean isDisconnected;
+    private volatile @Nullable RedisReplicationLink link;
+    private volatile long applied;
+
+    /**
+     * Creates a reader that resumes from the cluster's position.
+     *
+     * @param from the position that the cluster has reached; null if the cluster has no copy yet
+     */
+    RedisReplicationReader(
+            ServerEndpoint source,
+            @Nullable RedisReplicationPosition from,
+            ExistingDataPolicy existingData,
+            MigrationBatchQueue batches,
+            MigrationProgressPrinter printer) {
+        this.source = source;
+        this.batches = batches;
+        this.printer = printer;
+        position = from;
+        applied = from == null ? 0 : from.offset();
+        // Expired keys are copied too, because the source may have extended their TTL since the dump.
+        dump = new RdbToCommands(existingData, 0, command -> batches.add(List.of(command), null));
+    }
+
+    /** Replicates forever, and returns only by throwing a {@link MigrationException}. */
+    void read() throws InterruptedException {
+        while (true) {
+            transaction = null;
+            database = position == null ? 0 : position.database();
+            RedisReplicationLink next = new RedisReplicationLink(source, position, this, () -> applied);
+            link = next;
+            try {
+                next.open();
+            } catch (RdbException e) {
+                throw new MigrationException(source + " can't be followed: " + e.getMessage());
+            } catch (IOException e) {
+                onConnectionLost(MigrationException.reason(e));
+            } catch (
+                    AssertionError
+                            e) { // The library's error message is not shown, because it may contain a hash of the
+                // password.
+                throw new MigrationException(
+                        source + " does not let this user be a replica; it needs +ping +replconf +psync");
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private void onConnectionLost(String reason) {
+        if (position == null) {
+            throw new MigrationException(
+                    "the dump of " + source + " has not arrived: " + reason + ". See the source's log: if writes"
+                            + " have piled up meanwhile, raise its client-output-buffer-limit for replicas");
+        } else if (!isDisconnected) {
+            printer.print("lost the connection to " + source + " (" + reason + "); trying again");
+        }
+        isDisconnected = true;
+    }
+
+    /** Returns the number of keys read from the dump so far. Thread-safe. */
+    long keys() {
+        return dump.keys();
+    }
+
+    /** Records and acknowledges that the cluster has applied everything up to an offset. Thread-safe. */
+    void applied(long offset) {
+        applied = offset;
+        RedisReplicationLink current = link;
+        if (current != null) {
+            current.acknowledge();
+        }
+    }
+
+    @Override
+    public void onPartialResync() {
+        isDisconnected = false;
+        printer.print("resuming from the cluster's last replication offset");
+    }
+
+    /**
+     * Refuses a full resync if the cluster has a copy. A Redis replica would drop its data, but the source may have
+     * restarted empty, and then the cluster has the only copy.
+     */
+    @Override
+    public void onFullResync() {
+        if (position != null) {
+            throw new MigrationException(
+                    MigrationException.DATA_CONFLICT,
+                    source + " no longer has the writes that the cluster lacks: it has restarted, or its"
+                            + " repl-backlog-size is too small. The cluster keeps its data; --replace copies everything again");
+        }
+        printer.print("waiting for the dump of " + source);
+    }
+
+    @Override
+    public void dump(InputStream in, String replicationId, long offset) throws IOException {
+        dump.read(in);
+        database = dump.selected();
+        add(List.of(), replicationId, offset);
+    }
+
+    @Override
+    public void command(Command command, String replicationId, long offset) throws IOException {
+        List<DatabaseCommand> commands = transaction == null ? new ArrayList<>() : transaction;
+        switch (command.name()) {
+            case "multi" -> transaction = commands;
+            case "exec" -> transaction = null;
+            case "select" -> database = RdbFile.database(command.integer(0));
+            case "ping", "replconf" -> {}
+            default ->
+                RedisReplicationCommandTranslator.of(command)
+                        .forEach(same -> commands.add(new DatabaseCommand(database, same)));
+        }
+        if (transaction == null) {
+            add(commands, replicationId, offset);
+        }
+    }
+
+    private void add(List<DatabaseCommand> commands, String replicationId, long offset) throws IOException {
+        position = new RedisReplicationPosition(replicationId, offset, database);
+        batches.add(commands, position);
+    }
+}

@@ -1,0 +1,119 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted map of byte strings that backs a hash, set or sorted set during a command. A small map is
+ * {@linkplain PackedFields packed} into the value of its key. A larger map is a collection in the {@link CollectionElementStore}, and
+ * stays there when it shrinks. After a change, the caller must store {@link #content} at the key again.
+ */
+public final class CollectionFieldMap {
+    private final CollectionElementStore elements;
+    /** The packed fields; empty once the map has moved to the collection store. */
+    private PackedFields packed = PackedFields.EMPTY;
+    /** The number of the map in the collection store, or {@link StoredValue#NO_COLLECTION} while the map is packed. */
+    private long collection = StoredValue.NO_COLLECTION;
+
+    private @Nullable BTreePrefixView region;
+
+    private CollectionFieldMap(CollectionElementStore elements) {
+        this.elements = elements;
+    }
+
+    public static CollectionFieldMap create(CollectionElementStore elements) {
+        return new CollectionFieldMap(elements);
+    }
+
+    /** Opens a field map from the content that is stored at a key. */
+    public static CollectionFieldMap of(CollectionElementStore elements, byte[] content) {
+        CollectionFieldMap fields = new CollectionFieldMap(elements);
+        if (content[0] == 0) {
+            fields.collection = ByteBuffer.wrap(content).getLong();
+            fields.region = elements.region(fields.collection, 0);
+        } else {
+            fields.packed = new PackedFields(content);
+        }
+        return fields;
+    }
+
+    /** Returns the content to store at the key. The map must not be empty. */
+    public byte[] content() {
+        return region == null
+                ? packed.bytes()
+                : ByteBuffer.allocate(Long.BYTES).putLong(collection).array();
+    }
+
+    /** Returns the number of this map in the {@link CollectionElementStore}, or {@link StoredValue#NO_COLLECTION} if the map is packed. */
+    public long collection() {
+        return collection;
+    }
+
+    public long size() {
+        return region == null ? packed.size() : region.size();
+    }
+
+    public byte @Nullable [] get(byte[] field) {
+        return region == null ? packed.get(field) : region.get(field);
+    }
+
+    /** Sets the value of a field and returns the previous value, or null if the field is new. */
+    public byte @Nullable [] put(byte[] field, byte[] value) {
+        byte[] old = get(field);
+        if (region == null && packed.canFit(field, value)) {
+            packed = packed.with(field, value);
+        } else {
+            unpacked().put(field, value);
+        }
+        return old;
+    }
+
+    private BTreePrefixView unpacked() {
+        if (region != null) {
+            return region;
+        }
+        collection = elements.create();
+        BTreePrefixView target = elements.region(collection, 0);
+        packed.visit(new byte[0], (field, marked, bytes, offset, length) -> {
+            target.put(field, Arrays.copyOfRange(bytes, offset, offset + length));
+            return true;
+        });
+        packed = PackedFields.EMPTY;
+        region = target;
+        return target;
+    }
+
+    /** Removes a field and returns its value, or null if the field did not exist. */
+    public byte @Nullable [] remove(byte[] field) {
+        if (region != null) {
+            return region.remove(field);
+        }
+        byte[] old = packed.get(field);
+        packed = old == null ? packed : packed.without(field);
+        return old;
+    }
+
+    /** Returns the field at a zero-based position in sorted order. */
+    public byte[] nth(long rank) {
+        return region == null ? packed.nth((int) rank) : region.nth(rank);
+    }
+
+    /** Returns the number of fields that sort before the given field, which need not exist. */
+    long rank(byte[] field) {
+        return region == null ? packed.rank(field) : region.rank(field);
+    }
+
+    /**
+     * Visits the fields in order, starting at {@code from}, which need not exist. The visitor must not modify the map.
+     */
+    public void visit(byte[] from, CopyOnWriteBTree.EntryVisitor visitor) {
+        if (region == null) {
+            packed.visit(from, visitor);
+        } else {
+            region.visit(from, visitor);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.raft.api.CommandException;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Refuses a command that needs much more memory than its own length if the heap is too small for it. The engine checks
+ * only how full the heap already is, and a log entry that exhausts the heap would crash every node, again on each
+ * restart. The heap size is one of the replicated {@link ReplicatedSettings} and the estimated data size is the same everywhere,
+ * so all nodes make the same decision.
+ */
+public final class CommandHeapGuard {
+    /** Smaller allocations are not checked, because the engine keeps some of the heap free. */
+    private static final int MIN_CHECKED_BYTES = 4 << 10;
+
+    public static final CommandHeapGuard UNLIMITED = new CommandHeapGuard(() -> 0, () -> 0);
+
+    /** A string with a TTL is copied three times: when it is read, changed and stored. */
+    private static final int STRING_COPIES = 3;
+    /** The overhead of the objects around one element of a Java collection. */
+    private static final int ELEMENT_OVERHEAD_BYTES = 64;
+
+    /** The overhead of one part of a reply while a follower forwards the reply. */
+    private static final int REPLY_PART_OVERHEAD_BYTES = 80;
+
+    private static final long MAX_POPPED_BYTES = 200 << 20;
+
+    private final LongSupplier heap;
+    private final LongSupplier dataBytes;
+
+    /**
+     * Creates a guard that reads the heap size and the data size for each check.
+     *
+     * @param heap supplies the heap size in bytes; 0 for no limit
+     * @param dataBytes supplies the estimated size of the data in bytes
+     */
+    CommandHeapGuard(LongSupplier heap, LongSupplier dataBytes) {
+        this.heap = heap;
+        this.dataBytes = dataBytes;
+    }
+
+    /** Returns the estimated size of the data in bytes. */
+    public long dataBytes() {
+        return dataBytes.getAsLong();
+    }
+
+    /** Returns the number of bytes by which the data may grow before it fills half of the heap. */
+    private long growthLimit() {
+        return heap.getAsLong() == 0 ? Long.MAX_VALUE : heap.getAsLong() / 2 - dataBytes();
+    }
+
+    /**
+     * Returns the number of bytes that a command may allocate temporarily. The limit is never zero, so that reads and
+     * deletes keep working.
+     */
+    private long temporaryLimit() {
+        return Math.max(growthLimit(), heap.getAsLong() / 16);
+    }
+
+    /** Returns the maximum size of a string that a command builds, or of a command that a script builds. */
+    public long maxStringBytes() {
+        return temporaryLimit() / STRING_COPIES;
+    }
+
+    /**
+     * Checks that the data may grow by this many bytes. A command calls this method before it adds data.
+     *
+     * @throws CommandException if there is not enough memory
+     */
+    public void checkGrowth(long bytes) {
+        checkFurtherGrowth(0, bytes);
+    }
+
+    /** Like {@link #checkGrowth}, for a command that has already added some bytes. */
+    public void checkFurtherGrowth(long added, long more) {
+        if (added + more >= MIN_CHECKED_BYTES && more > growthLimit()) {
+            throw outOfMemory();
+        }
+    }
+
+    /** Like {@link #checkGrowth}, for a string whose length changes. */
+    public void checkStringGrowth(int before, long after) {
+        if (after > before) {
+            checkGrowth(STRING_COPIES * after - before);
+        }
+    }
+
+    /** Like {@link #checkGrowth}, for a copy of an existing value. */
+    public void checkCopy(LongSupplier size) {
+        if (growthLimit()
+                < dataBytes()) { // Otherwise any value fits, and measuring a value takes as long as copying it.
+            checkGrowth(size.getAsLong());
+        }
+    }
+
+    /**
+     * Checks that a command may allocate this many bytes for temporary use while it runs.
+     *
+     * @throws CommandException if there is not enough memory
+     */
+    public void checkTemporary(long bytes) {
+        if (bytes >= MIN_CHECKED_BYTES && bytes > temporaryLimit()) {
+            throw outOfMemory();
+        }
+    }
+
+    /**
+     * Checks, before a pop, that the reply will not be too large. Popped elements are lost if their reply is not sent,
+     * and the engine limits a reply to an eighth of the heap and by default to 256 MB. A single element can always be
+     * popped.
+     *
+     * @param parts the number of reply parts for each element
+     * @throws CommandException if the reply would be too large
+     */
+    public <T> void checkPop(List<T> elements, ToIntFunction<T> length, int parts) {
+        if (elements.size() < 2 || heap.getAsLong() == 0) {
+            return;
+        }
+        long bytes = elements.stream().mapToLong(length::applyAsInt).sum()
+                + (long) REPLY_PART_OVERHEAD_BYTES * parts * elements.size();
+        long limit = Math.min(heap.getAsLong() / 10, MAX_POPPED_BYTES);
+        if (bytes >= MIN_CHECKED_BYTES && bytes > limit) {
+            throw new CommandException("OOM too many elements for one reply: the limit is " + (limit >> 20)
+                    + " MB, counting " + REPLY_PART_OVERHEAD_BYTES * parts + " more bytes for each. Pop fewer at once");
+        }
+    }
+
+    private CommandException outOfMemory() {
+        return new CommandException("OOM this command needs too much memory: together with the data ("
+                + (dataBytes() >> 20) + " MB), the limit is half of the heap, " + (heap.getAsLong() >> 21)
+                + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
+    }
+
+    /** Returns a new counter for the elements that a command collects. */
+    public AllocationCounter newCounter() {
+        return new AllocationCounter();
+    }
+
+    /** Counts the memory of the elements that a command collects before it replies with them or stores them. */
+    public final class AllocationCounter {
+        private long bytes;
+        private long limit;
+
+        private AllocationCounter() {}
+
+        /**
+         * Counts an element and returns it. The first element is always accepted, so that any element can be read or
+         * popped.
+         *
+         * @throws CommandException if the elements counted so far already exceed the limit
+         */
+        public byte[] add(byte[] element) {
+            add(element.length);
+            return element;
+        }
+
+        /** Counts an element by its length, and throws if the limit is already exceeded. */
+        public void add(long length) {
+            if (isFull()) {
+                throw outOfMemory();
+            }
+            count(length);
+        }
+
+        /** Counts an element by its length without checking the limit. */
+        public void count(long length) {
+            bytes += length + ELEMENT_OVERHEAD_BYTES;
+        }
+
+        /** Whether the next element would be refused. A command that may return fewer elements stops at this point. */
+        public boolean isFull() {
+            if (bytes >= MIN_CHECKED_BYTES && limit == 0) {
+                limit = temporaryLimit();
+            }
+            return bytes >= MIN_CHECKED_BYTES && bytes > limit;
+        }
+
+        /**
+         * Like {@link CommandHeapGuard#checkGrowth}, for all counted elements. The elements are in memory twice until the command ends.
+         */
+        public void checkGrowth() {
+            CommandHeapGuard.this.checkGrowth(2 * bytes);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.raft.api.CommandException;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot format: version (32 bits), number of entries (64 bits), then each key and value, in ascending order of the
+ * keys. Strings are preceded by their length (32 bits). Numbers are big-endian. The engine adds a checksum.
+ *
+ * <p>Since version 2, {@link #MARKED} may replace the length of a value. The type (8 bits), deadline (64 bits) and
+ * content of the value then follow. If the value has elements in the collection store, its content has 0 as the
+ * collection number, and is followed by the number of elements (64 bits) and their keys and values.
+ *
+ * <p>The entries above belong to database 0. Version 2 continues with: the number of other non-empty databases (8
+ * bits), and for each its number (8 bits) and entries; the {@link KeyAccessStats} of each database, as entries; the key change
+ * times for {@code WATCH}, as a bucket count followed by each bucket (32 bits) and its time (64 bits); the start time
+ * of access tracking (64 bits); the number of {@link ReplicatedSettings} (8 bits), and the name and value of each setting in the
+ * format of {@link DataOutput#writeUTF}.
+ *
+ * <p>A snapshot that needs no feature of version 2 is written in version 1, which the first release can read.
+ */
+public final class KeyspaceSnapshotFormat {
+    private static final int FIRST_VERSION = 1;
+    /** The newest format version. Both version 1 and this version can be read. */
+    static final int VERSION = 2;
+    /** A marker in place of a string length, which announces a value with a type and a deadline. */
+    private static final int MARKED = -1;
+
+    private KeyspaceSnapshotFormat() {}
+
+    /** Writes captured databases as a snapshot. The live data may change concurrently. */
+    public static void write(Database.CapturedDatabases image, DataOutput out) throws IOException {
+        // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
+        // 1 data.
+        boolean isPlain = image.watchVersions().length == 0
+                && image.settings().equals(ReplicatedSettings.DEFAULT)
+                && image.trackedSince() == 0;
+        out.writeInt(isPlain ? FIRST_VERSION : VERSION);
+        for (Map.Entry<Integer, DatabaseContents.CapturedContents> each :
+                image.databases().entrySet()) {
+            DatabaseContents.CapturedContents contents = each.getValue();
+            if (each.getKey() != 0) {
+                out.writeByte(each.getKey());
+            }
+            write(contents.keys(), contents.elements(), out);
+            if (isPlain) {
+                return;
+            } else if (each.getKey() == 0) {
+                out.writeByte(image.databases().size() - 1);
+            }
+        }
+        for (DatabaseContents.CapturedContents contents : image.databases().values()) {
+            write(contents.accessStats(), contents.elements(), out);
+        }
+        writeChanges(image.watchVersions(), out);
+        out.writeLong(image.trackedSince());
+        Map<String, String> settings = new TreeMap<>(image.settings().all());
+        out.writeByte(settings.size());
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            out.writeUTF(setting.getKey());
+            out.writeUTF(setting.getValue());
+        }
+    }
+
+    private static void write(
+            CopyOnWriteBTree.CapturedView entries, CopyOnWriteBTree.CapturedView elements, DataOutput out)
+            throws IOException {
+        out.writeLong(entries.size());
+        EntryWriter writer = new EntryWriter(elements, out);
+        entries.visit(new byte[0], writer);
+        writer.finish(entries.size());
+    }
+
+    private static void writeChanges(long[] changes, DataOutput out) throws IOException {
+        out.writeInt((int) Arrays.stream(changes).filter(time -> time != 0).count());
+        for (int bucket = 0; bucket < changes.length; bucket++) {
+            if (changes[bucket] != 0) {
+                out.writeInt(bucket);
+                out.writeLong(changes[bucket]);
+            }
+        }
+    }
+
+    /** Reads a snapshot into an empty database. */
+    public static void read(DataInput in, Database database) throws IOException {
+        int version = in.readInt();
+        if (version < FIRST_VERSION || version > VERSION) {
+            throw new IOException("a snapshot of format " + version + "; this version of the clone reads up to "
+                    + VERSION + ": install the one that wrote it, or a newer one");
+        }
+        readKeys(in, version, database.open(0));
+        if (version == FIRST_VERSION) {
+            return;
+        }
+        List<DatabaseContents> all = new ArrayList<>(List.of(database.open(0)));
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            int number = in.readUnsignedByte();
+            if (number >= Database.COUNT || all.contains(database.open(number))) {
+                throw new IOException("database " + number + " in the snapshot");
+            }
+            all.add(database.open(number));
+            readKeys(in, version, database.open(number));
+        }
+        for (DatabaseContents contents : all) {
+            readAccessStats(in, contents.accessStats);
+        }
+        long[] changes = readChanges(in);
+        long trackedSince = in.readLong();
+        database.restore(changes, readSettings(in), trackedSince);
+    }
+
+    private static void readKeys(DataInput in, int version, DatabaseContents contents) throws IOException {
+        long count = in.readLong();
+        byte[] last = null;
+        for (long i = 0; i < count; i++) {
+            byte[] key = readBytes(in, in.readInt());
+            if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
+                throw new IOException("entry " + i + " of the snapshot is out of order");
+            }
+            int length = in.readInt();
+            boolean marked = length == MARKED && version == VERSION;
+            contents.put(key, marked ? readMarked(in, contents.elements) : StoredValue.plain(readBytes(in, length)));
+            last = key;
+        }
+        if (contents.keys.size() != count) {
+            throw new IOException("the snapshot has " + contents.keys.size() + " entries instead of " + count);
+        }
+    }
+
+    private static void readAccessStats(DataInput in, KeyAccessStats uses) throws IOException {
+        for (long left = in.readLong(); left > 0; left--) {
+            byte[] key = readBytes(in, in.readInt());
+            byte[] accessRecord = readBytes(in, in.readInt());
+            if (accessRecord.length != KeyAccessStats.RECORD_BYTES) {
+                throw new IOException("an access record of " + accessRecord.length + " bytes in the snapshot");
+            }
+            uses.put(key, KeyAccessStats.decode(accessRecord));
+        }
+    }
+
+    private static ReplicatedSettings readSettings(DataInput in) throws IOException {
+        ReplicatedSettings settings = ReplicatedSettings.DEFAULT;
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            String name = in.readUTF();
+            try {
+                settings = settings.with(name, in.readUTF());
+            } catch (CommandException e) {
+                throw new IOException("the setting '" + name + "' in the snapshot: " + e.getMessage(), e);
+            }
+        }
+        return settings;
+    }
+
+    private static StoredValue readMarked(DataInput in, CollectionElementStore all) throws IOException {
+        int code = in.readUnsignedByte();
+        StoredValue.DataType kind = StoredValue.DataType.of(code);
+        if (kind == null) {
+            throw new IOException("a value of kind " + code + " in the snapshot");
+        }
+        long deadline = in.readLong();
+        StoredValue value = new StoredValue(kind, deadline, readBytes(in, in.readInt()));
+        if (kind != StoredValue.DataType.STRING && value.content().length == 0) {
+            throw new IOException("a " + kind.typeName + " without content in the snapshot");
+        }
+        if (!value.hasCollection()) {
+            return value;
+        }
+        if (value.content().length < Long.BYTES) {
+            throw new IOException("a " + kind.typeName + " that is cut off in the snapshot");
+        }
+        long collection = all.create();
+        BTreePrefixView elements = all.collection(collection);
+        for (long left = in.readLong(); left > 0; left--) {
+            elements.put(readBytes(in, in.readInt()), readBytes(in, in.readInt()));
+        }
+        return value.withCollection(collection);
+    }
+
+    private static long[] readChanges(DataInput in) throws IOException {
+        long[] changes = new long[WatchedKeyVersions.BUCKETS];
+        for (int left = in.readInt(); left > 0; left--) {
+            int bucket = in.readInt();
+            if (bucket < 0 || bucket >= changes.length) {
+                throw new IOException("a change time for bucket " + bucket + " in the snapshot");
+            }
+            changes[bucket] = in.readLong();
+        }
+        return changes;
+    }
+
+    private static byte[] readBytes(DataInput in, int length) throws IOException {
+        if (length < 0 || length > StoredValue.MAX_LENGTH) {
+            throw new IOException("a string of " + length + " bytes in the snapshot");
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    /**
+     * Writes tree entries to a snapshot. An {@code IOException} is saved for the caller, because a visitor can't throw
+     * it.
+     */
+    private static final class EntryWriter implements CopyOnWriteBTree.EntryVisitor {
+        private final CopyOnWriteBTree.CapturedView elements;
+        private final DataOutput out;
+        private @Nullable IOException failure;
+        private long written;
+
+        EntryWriter(CopyOnWriteBTree.CapturedView elements, DataOutput out) {
+            this.elements = elements;
+            this.out = out;
+        }
+
+        @Override
+        public boolean entry(byte[] key, boolean marked, byte[] bytes, int offset, int length) {
+            try {
+                writeBytes(key, 0, key.length);
+                if (marked) {
+                    out.writeInt(MARKED);
+                    write(StoredValue.decode(Arrays.copyOfRange(bytes, offset, offset + length)));
+                } else {
+                    writeBytes(bytes, offset, length);
+                }
+                written++;
+                return true;
+            } catch (UncheckedIOException e) {
+                failure = e.getCause();
+                return false;
+            } catch (IOException e) {
+                failure = e;
+                return false;
+            }
+        }
+
+        private void writeBytes(byte[] bytes, int offset, int length) throws IOException {
+            out.writeInt(length);
+            out.write(bytes, offset, length);
+        }
+
+        private void write(StoredValue value) throws IOException {
+            out.writeByte(value.kind().code);
+            out.writeLong(value.deadline());
+            if (!value.hasCollection()) {
+                writeBytes(value.content(), 0, value.content().length);
+                return;
+            }
+            byte[] content = value.withCollection(StoredValue.NO_COLLECTION)
+                    .content(); // The collection number is omitted because it differs between nodes.
+            writeBytes(content, 0, content.length);
+            out.writeLong(CollectionElementStore.size(elements, value.collection()));
+            CollectionElementStore.visit(elements, value.collection(), this::element);
+        }
+
+        private boolean element(byte[] key, boolean marked, byte[] bytes, int offset, int length) {
+            try {
+                writeBytes(key, 0, key.length);
+                writeBytes(bytes, offset, length);
+                return true;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void finish(long expected) throws IOException {
+            if (failure != null) {
+                throw failure;
+            }
+            if (written != expected) {
+                throw new IOException("wrote " + written + " of " + expected + " entries");
+            }
+        }
+    }
+}

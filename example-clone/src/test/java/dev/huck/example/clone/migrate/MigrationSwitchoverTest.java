@@ -1,0 +1,175 @@
+package dev.huck.example.clone.migrate;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests a switchover that fails after it has stopped the application's writes. Both servers are mocks, so that the
+ * failure happens at exactly that moment.
+ */
+class MigrationSwitchoverTest {
+    private static final String SET = "CONFIG SET min-replicas-to-write ";
+    private static final String OK = "+OK";
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    private volatile int replicasToWrite = 2;
+    private volatile String printedBeforeTheStop = "";
+    private volatile boolean isOpened;
+
+    private volatile String failureAfterTheStop = "";
+    private volatile boolean isSourceLost;
+    private volatile boolean isEndRefused;
+
+    @Test
+    void switchoverPrintsTheUndoCommandBeforeItStopsWrites() throws Exception {
+        run();
+        assertTrue(isOpened && isStopped());
+        assertTrue(printedBeforeTheStop.contains(SET + 2), printedBeforeTheStop);
+    }
+
+    @Test
+    void sourceAcceptsWritesAgainIfTheClusterCannotCatchUp() {
+        failureAfterTheStop = "a command has failed";
+        assertFailsWith("Nothing was switched");
+        assertEquals(2, replicasToWrite);
+    }
+
+    @Test
+    void operatorIsWarnedIfTheSourceMayStillRefuseWrites() {
+        isSourceLost = true;
+        assertFailsWith("may refuse writes: try again, or send it " + SET + 2);
+    }
+
+    @Test
+    void sourceKeepsRefusingWritesIfTheClusterMayHaveBeenOpened() {
+        isEndRefused = true;
+        assertFailsWith("check that IMPORT STATUS");
+        assertTrue(isStopped());
+    }
+
+    @Test
+    void secondSwitchoverCompletesTheFirstAndRecoversTheOriginalSetting() throws Exception {
+        isEndRefused = true;
+        assertFailsWith("run --switch again");
+        isEndRefused = false;
+        run();
+        assertTrue(isOpened && isStopped());
+        assertTrue(printed.toString(US_ASCII).strip().endsWith("or receives " + SET + 2));
+    }
+
+    @Test
+    void failedSecondSwitchoverReportsThatWritesAreStillStopped() {
+        isEndRefused = true;
+        assertFailsWith("run --switch again");
+        failureAfterTheStop = "a command has failed";
+        assertFailsWith("An earlier --switch has stopped writes");
+        assertTrue(isStopped());
+    }
+
+    @Test
+    void switchoverAfterACompletedOneLeavesTheSourceRefusingWrites() throws Exception {
+        run();
+        assertFailsWith("point the application to the cluster");
+        assertTrue(isStopped());
+    }
+
+    private void assertFailsWith(String text) {
+        boolean wasOpened = isOpened;
+        String message = assertThrows(MigrationException.class, this::run).getMessage();
+        assertTrue(message.contains(text), message);
+        assertEquals(wasOpened, isOpened);
+    }
+
+    private void run() throws Exception {
+        try (ServerSocket source = listen(this::source);
+                ServerSocket node = listen(this::node)) {
+            MigrationTargetClient cluster = new MigrationTargetClient(List.of(at(node)), line -> {});
+            new MigrationSwitchover(
+                            new SourceRedis(at(source)),
+                            cluster,
+                            new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)))
+                    .run();
+        }
+    }
+
+    private boolean isStopped() {
+        return replicasToWrite > 2;
+    }
+
+    private String source(String command) {
+        if (isSourceLost && isStopped()) {
+            return null;
+        } else if (command.startsWith(SET)) {
+            printedBeforeTheStop = printed.toString(US_ASCII);
+            replicasToWrite = Integer.parseInt(command.substring(SET.length()));
+            return OK;
+        }
+        return command.startsWith("INFO") ? "+role:master" : "*2\r\n+setting\r\n+" + replicasToWrite;
+    }
+
+    private String node(String command) {
+        if (command.equals("IMPORT STATUS")) {
+            return "*10\r\n+run\r\n+%s\r\n+step\r\n:1\r\n+note\r\n+history 0 0\r\n+failure\r\n+%s\r\n+data\r\n:1"
+                    .formatted(isOpened ? "" : "id", isStopped() ? failureAfterTheStop : "");
+        } else if (command.startsWith("IMPORT END")) {
+            isOpened = !isEndRefused;
+            return isOpened ? OK : "-ERR refused";
+        }
+        return OK;
+    }
+
+    private static ServerEndpoint at(ServerSocket socket) {
+        return new ServerEndpoint(socket.getInetAddress().getHostAddress(), socket.getLocalPort(), null, null, null);
+    }
+
+    /** Starts a mock server that serves one connection at a time. A null reply closes the connection. */
+    private static ServerSocket listen(UnaryOperator<String> replies) throws IOException {
+        ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        Thread thread = new Thread(() -> {
+            while (!server.isClosed()) {
+                try (Socket client = server.accept()) {
+                    serve(client, replies);
+                } catch (IOException e) {
+                    // The test has closed the server socket.
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        return server;
+    }
+
+    private static void serve(Socket client, UnaryOperator<String> replies) throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+        for (String count = in.readLine(); count != null; count = in.readLine()) {
+            List<String> words = new ArrayList<>();
+            while (words.size() < Integer.parseInt(count.substring(1))) {
+                in.readLine(); // skip the line with the argument's length
+                words.add(in.readLine());
+            }
+            words.set(0, words.get(0).toUpperCase(Locale.ROOT));
+            String reply = replies.apply(String.join(" ", words));
+            if (reply == null) {
+                return;
+            }
+            client.getOutputStream().write((reply + "\r\n").getBytes(US_ASCII));
+        }
+    }
+}

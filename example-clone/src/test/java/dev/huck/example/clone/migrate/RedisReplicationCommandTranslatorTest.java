@@ -1,0 +1,52 @@
+package dev.huck.example.clone.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.api.Command;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests the translation of replicated commands. {@code NewerServersIT} covers most of these cases with real servers.
+ */
+class RedisReplicationCommandTranslatorTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "set ifeq ifeq                            | set ifeq ifeq",
+                "set k v IFEQ old KEEPTTL                 | set k v KEEPTTL",
+                "msetex 2 a 1 nx 2 XX PXAT 5              | set a 1 PXAT 5; set nx 2 PXAT 5",
+                "hsetex h FNX FIELDS 1 fields 1 KEEPTTL   | hset h fields 1",
+                "hgetdel h FIELDS 2 a b                   | hdel h a b",
+                "xadd s MAXLEN = 2 LIMIT 9 1-1 limit v    | xadd s MAXLEN = 2 1-1 limit v",
+                "xadd s IDMP p i KEEPREF 1-1 f v          | xadd s 1-1 f v",
+                "xadd s IDMPAUTO p * f v                  | ''",
+                "xtrim s MINID 7 KEEPREF                  | xtrim s MINID 7",
+                "xdelex s IDS 1 1-1 KEEPREF               | xdel s 1-1",
+                "xidmprecord s p i 1-1                    | ''",
+                "xcfgset s IDMP-DURATION 5                | ''",
+                // These commands have no equivalent and stay unchanged, so that the copy stops with an error.
+                "hsetex h PXAT 5 FIELDS 1 f v             | hsetex h PXAT 5 FIELDS 1 f v",
+                "hsetex h FIELDS 1 f v PXAT 5             | hsetex h FIELDS 1 f v PXAT 5",
+                "xdelex s DELREF IDS 1 1-1                | xdelex s DELREF IDS 1 1-1"
+            })
+    void translatedCommandHasTheSameEffectAsTheOriginal(String sent, String expected) {
+        String[] words = sent.split(" ", -1);
+        Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
+        assertEquals(
+                expected,
+                RedisReplicationCommandTranslator.of(command).stream()
+                        .map(RedisReplicationCommandTranslatorTest::line)
+                        .collect(Collectors.joining("; ")));
+    }
+
+    private static String line(Command command) {
+        return IntStream.range(0, command.count())
+                .mapToObj(command::string)
+                .collect(Collectors.joining(" ", command.name() + " ", ""));
+    }
+}

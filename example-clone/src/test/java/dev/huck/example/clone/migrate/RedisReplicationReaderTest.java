@@ -1,0 +1,46 @@
+package dev.huck.example.clone.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.raft.api.Command;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class RedisReplicationReaderTest {
+    private final MigrationBatchQueue batches = new MigrationBatchQueue();
+    private final RedisReplicationReader replica = new RedisReplicationReader(
+            new ServerEndpoint("127.0.0.1", 1, null, null, null),
+            null,
+            ExistingDataPolicy.REFUSE,
+            batches,
+            new MigrationProgressPrinter(System.out));
+
+    private List<CommandBatch> take() throws InterruptedException {
+        return Objects.requireNonNull(batches.take(1));
+    }
+
+    @Test
+    void replicatedTransactionStaysInOneBatchWhateverItsSize() throws Exception {
+        replica.command(Command.of("MULTI"), "id", 1);
+        replica.command(Command.of("SET", "a", new byte[2 * MigrationBatchQueue.BATCH_BYTES]), "id", 2);
+        replica.command(Command.of("SELECT", 5), "id", 3);
+        replica.command(Command.of("INCR", "b"), "id", 4);
+        assertEquals(List.of(), take());
+
+        replica.command(Command.of("EXEC"), "id", 5);
+        List<CommandBatch> taken = take();
+        assertEquals(1, taken.size());
+        assertEquals(new RedisReplicationPosition("id", 5, 5), taken.get(0).position());
+        List<String> commands = new ArrayList<>();
+        for (ByteBuffer in = ByteBuffer.wrap(taken.get(0).commands()); in.hasRemaining(); ) {
+            Command command = Command.decode(in);
+            commands.add(command.name() + " " + command.string(0));
+        }
+        assertEquals(List.of("select 0", "set a", "select 5", "incr b"), commands);
+    }
+}

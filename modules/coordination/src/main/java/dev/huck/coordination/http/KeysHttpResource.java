@@ -1,0 +1,199 @@
+package dev.huck.coordination.http;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Resource;
+import dev.huck.service.http.Response;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Serves Tansu's {@code /api/keys/…}, which reads and writes values and their content types by path. */
+final class KeysHttpResource implements Resource {
+    /** A value may have 1 MiB, and form encoding may need three bytes for each byte of it. */
+    private static final int MAX_BODY_BYTES = (3 << 20) + 64;
+
+    private static final String JSON = "application/json";
+
+    /** Keeps a stored HTML page from running scripts with the origin of this server. */
+    private static final Map<String, String> SANDBOX_HEADERS =
+            Map.of("content-security-policy", "sandbox; default-src 'none'");
+
+    private final ChangeStreamResource streams;
+
+    KeysHttpResource(ChangeStreamResource streams) {
+        this.streams = streams;
+    }
+
+    @Override
+    public Set<String> methods() {
+        return Collections.unmodifiableSet(new LinkedHashSet<>(List.of("GET", "PUT", "POST", "DELETE")));
+    }
+
+    @Override
+    public int longestBody() {
+        return MAX_BODY_BYTES;
+    }
+
+    @Override
+    public CompletionStage<Response> answer(Request request) {
+        try {
+            return switch (request.method()) {
+                case "GET" -> isTrue(request, "stream") ? streams.answer(request) : get(request);
+                case "DELETE" -> delete(request);
+                default -> put(request);
+            };
+        } catch (IllegalArgumentException e) {
+            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static boolean isTrue(Request request, String name) {
+        return request.query(name).orElse("").equals("true");
+    }
+
+    static String path(Request request) {
+        return request.below().isEmpty() ? "/" : request.below();
+    }
+
+    private static CompletionStage<Response> get(Request request) {
+        String path = path(request);
+        boolean withChildren = isTrue(request, "children");
+        Command command = withChildren ? Command.of("key", "get", path, "children") : Command.of("key", "get", path);
+        // Tansu answers from the local, possibly stale state by default. Here the client must ask for that with
+        // role=any.
+        ReadOptions options =
+                request.query("role").orElse("").equals("any") ? ReadOptions.at(Consistency.LOW) : ReadOptions.DEFAULT;
+        Client client = request.client();
+        return client.send(options, command).thenCompose(result -> {
+            if (!(result instanceof Result.Nil)) {
+                return CompletableFuture.completedFuture(answer(request, result, withChildren));
+            }
+            // A nil reply has no change number. So read the number first and then the key again: a stream that starts
+            // after that number misses no change.
+            CompletionStage<Result> newest = client.send(options, TreeChangeBroadcaster.newest(path, withChildren));
+            return newest.thenCombine(client.send(options, command), (position, again) -> {
+                Response answer = answer(request, again, withChildren);
+                TreeChangesReply window = TreeChangesReply.of(Answer.of(position));
+                return again instanceof Result.Nil && window != null
+                        ? answer.with("index", Long.toString(window.newest()))
+                        : answer;
+            });
+        });
+    }
+
+    private static Response answer(Request request, Result result, boolean withChildren) {
+        if (result instanceof Result.Error) {
+            return CommandErrorResponses.of(Answer.of(result));
+        }
+        if (result instanceof Result.Nil) {
+            return Response.text(404, path(request) + " does not exist")
+                    .with(NodeStatusHeaders.headers(request.node()));
+        }
+        ReplyFields node = ReplyFields.of(result);
+        return found(request, node, withChildren).with(headers(request, node));
+    }
+
+    private static Response found(Request request, ReplyFields node, boolean withChildren) {
+        if (withChildren) {
+            return Response.of(200, JSON, JsonCodec.text(TansuJsonDocuments.withChildren(node)));
+        }
+        byte[] value = node.bytes("value");
+        if (value == null) {
+            String kind = node.text("kind");
+            return Response.text(
+                    404,
+                    path(request) + " is a " + kind + " and has no value: "
+                            + (kind.equals("directory")
+                                    ? "?children=true shows what is in it"
+                                    : "redis-cli shows what is in it"));
+        }
+        if (request.header("if-none-match").orElse("").equals(etag(node))) {
+            return Response.empty(304);
+        }
+        return Response.of(200, node.text("type"), value).with(SANDBOX_HEADERS);
+    }
+
+    private static String etag(ReplyFields node) {
+        return '"' + Long.toString(node.number("updated")) + '"';
+    }
+
+    private static Map<String, String> headers(Request request, ReplyFields node) {
+        Map<String, String> all = new LinkedHashMap<>(NodeStatusHeaders.headers(request.node()));
+        all.put("index", Long.toString(node.number("index")));
+        if (node.has("created")) {
+            all.put("created-index", Long.toString(node.number("created")));
+            all.put("updated-index", Long.toString(node.number("updated")));
+            all.put("etag", etag(node));
+        }
+        if (node.has("ttl")) {
+            all.put("ttl", Long.toString(node.number("ttl")));
+        }
+        return all;
+    }
+
+    private static CompletionStage<Response> put(Request request) {
+        HttpWriteParameters given = new HttpWriteParameters(request, request.form());
+        HttpWritePrecondition condition = HttpWritePrecondition.of(request, given);
+        List<Object> arguments = new ArrayList<>(List.of("put", path(request)));
+        Optional<byte[]> value = given.bytes("value");
+        boolean isBodyTheValue = request.body().length > 0 && !HttpWriteParameters.isForm(request);
+        if (isBodyTheValue == value.isPresent()) {
+            return CommandErrorResponses.badRequest(
+                    "send one value: a form with the field 'value' (curl -d value=…), or any other body"
+                            + " with its Content-Type (curl -H 'Content-Type: application/json' --data-binary …)");
+        }
+        arguments.add(value.orElse(request.body()));
+        if (isBodyTheValue) {
+            arguments.addAll(List.of("type", request.header("content-type").orElse("application/octet-stream")));
+        }
+        given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
+        arguments.addAll(condition.arguments());
+        return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
+            if (answer.result() instanceof Result.Error) {
+                return CommandErrorResponses.of(answer, condition.status())
+                        .with(NodeStatusHeaders.headers(request.node()));
+            }
+            ReplyFields node = ReplyFields.of(answer.result());
+            return Response.of(node.has("previous") ? 200 : 201, JSON, JsonCodec.text(TansuJsonDocuments.ofPut(node)))
+                    .with(headers(request, node));
+        });
+    }
+
+    private static CompletionStage<Response> delete(Request request) {
+        if (request.body().length > 0 && !HttpWriteParameters.isForm(request)) {
+            return CommandErrorResponses.badRequest(
+                    "the body of a DELETE can only be a form with a condition; nothing was changed");
+        }
+        HttpWritePrecondition condition =
+                HttpWritePrecondition.of(request, new HttpWriteParameters(request, request.form()));
+        List<Object> arguments = new ArrayList<>(List.of("delete", path(request)));
+        arguments.addAll(condition.arguments());
+        return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
+            if (answer.result() instanceof Result.Error) {
+                return CommandErrorResponses.of(answer, condition.status())
+                        .with(NodeStatusHeaders.headers(request.node()));
+            }
+            if (answer.result() instanceof Result.Nil) {
+                return Response.text(404, path(request) + " does not exist")
+                        .with(NodeStatusHeaders.headers(request.node()));
+            }
+            ReplyFields node = ReplyFields.of(answer.result());
+            return Response.of(200, JSON, JsonCodec.text(TansuJsonDocuments.ofDelete(node)))
+                    .with(NodeStatusHeaders.headers(request.node()))
+                    .with("index", Long.toString(node.number("index")));
+        });
+    }
+}

@@ -1,0 +1,308 @@
+package dev.huck.coordination.http;
+
+import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.service.http.ServerSentEvent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the changes of the tree to the HTTP clients that have subscribed to them on this node.
+ *
+ * <p>The state machine keeps the recent changes, so a subscriber needs no queue, only a position in that history.
+ * Subscribers that are up to date share one position, and each change is read and encoded once for all of them. A
+ * subscriber that pauses or starts further back continues from its own position, until it has caught up or the changes
+ * that it needs have left the history.
+ *
+ * <p><b>Threading.</b> Subscribers are accessed only on the scheduler's thread. Neither the state machine nor the
+ * connections wait for that thread.
+ */
+final class TreeChangeBroadcaster implements MessageListener {
+    private static final String CHANNEL = "coordination:changes";
+    /** A change number higher than any real one, so that {@code CHANGES} returns no events, only the newest number. */
+    private static final long BEYOND_LAST_CHANGE = 1L << 62;
+
+    private static final int MAX_CHANGES_PER_READ = 1_000;
+    /** The interval between heartbeats. Proxies often close connections that have been idle for a minute. */
+    private static final int HEARTBEAT_SECONDS = 15;
+
+    private final Node node;
+    private final HttpTaskScheduler scheduler;
+    private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+
+    /** The number of the newest change that the state machine has announced on this node. */
+    private volatile long announced;
+
+    /** The up-to-date subscribers of single keys, by key. */
+    private final Map<String, Set<TreeChangeSubscriber>> subscribersByKey = new HashMap<>();
+
+    /** The up-to-date subscribers of subtrees, by the root path of the subtree. */
+    private final Map<String, Set<TreeChangeSubscriber>> subscribersBySubtree = new HashMap<>();
+
+    private final Set<TreeChangeSubscriber> upToDate = new LinkedHashSet<>();
+    private final Set<TreeChangeSubscriber> lagging = new LinkedHashSet<>();
+
+    /** All changes up to this number have been sent to the subscribers in {@link #upToDate}. */
+    private long position;
+
+    private boolean isReading;
+    private int seconds;
+
+    TreeChangeBroadcaster(Node node, HttpTaskScheduler scheduler) {
+        this.node = node;
+        this.scheduler = scheduler;
+        node.listen(CHANNEL, this);
+        scheduler.every(1, this::tick);
+    }
+
+    @Override
+    public void received(byte[] message) {
+        announced = Long.parseLong(new String(message, StandardCharsets.US_ASCII));
+        wake();
+    }
+
+    @Override
+    public void missed() {
+        announced = 0;
+        wake();
+    }
+
+    private void wake() {
+        if (!isWoken.getAndSet(true)) {
+            scheduler.run(() -> {
+                isWoken.set(false);
+                read();
+            });
+        }
+    }
+
+    /**
+     * Builds the command that asks for the number of the newest change that this node has applied.
+     *
+     * @return a command that fails for users who may not read the key
+     */
+    static Command newest(String key, boolean isSubtree) {
+        return after(BEYOND_LAST_CHANGE, 1, key, isSubtree);
+    }
+
+    private static Command after(long from, int maxChanges, String key, boolean isSubtree) {
+        return isSubtree
+                ? Command.of("changes", from, "count", maxChanges, "path", key, "subtree")
+                : Command.of("changes", from, "count", maxChanges, "path", key);
+    }
+
+    /**
+     * Looks up the position of a reconnecting subscriber with a linearizable read, because another node may have sent
+     * it changes that this node has not applied yet.
+     */
+    CompletionStage<@Nullable TreeChangesReply> find(long from) {
+        return ask(ReadOptions.at(Consistency.HIGH), after(from, 1, "/", true));
+    }
+
+    private CompletionStage<@Nullable TreeChangesReply> ask(ReadOptions options, Command command) {
+        return scheduler.client().send(options, command).thenApply(result -> TreeChangesReply.of(Answer.of(result)));
+    }
+
+    private void read(Command command, Consumer<@Nullable TreeChangesReply> then) {
+        ask(ReadOptions.at(Consistency.LOW), command)
+                .whenComplete((window, error) -> scheduler.run(() -> then.accept(error == null ? window : null)));
+    }
+
+    /** Registers a callback that ends a stream when this node has no leader; see {@link LeaderLossMonitor#add}. */
+    Runnable onLeaderLoss(Runnable end) {
+        return leaderLossMonitor.add(node, end);
+    }
+
+    void add(TreeChangeSubscriber subscriber) {
+        scheduler.run(() -> {
+            if (!subscriber.isClosed()) {
+                lagging.add(subscriber);
+                catchUp(subscriber);
+            }
+        });
+    }
+
+    void remove(TreeChangeSubscriber subscriber) {
+        scheduler.run(() -> {
+            lagging.remove(subscriber);
+            leave(subscriber);
+        });
+    }
+
+    /** Continues sending to a subscriber whose connection has become writable again. */
+    void writable(TreeChangeSubscriber subscriber) {
+        scheduler.run(() -> catchUp(subscriber));
+    }
+
+    /** Adds a subscriber that has received all changes up to {@code newest} to the up-to-date subscribers. */
+    private void join(TreeChangeSubscriber subscriber, long newest) {
+        subscriber.advanceTo(newest);
+        if (upToDate.isEmpty() && !isReading) {
+            position = newest;
+        }
+        if (newest < position) {
+            catchUp(subscriber); // the up-to-date subscribers have received more changes meanwhile
+            return;
+        }
+        lagging.remove(subscriber);
+        upToDate.add(subscriber);
+        (subscriber.isSubtree() ? subscribersBySubtree : subscribersByKey)
+                .computeIfAbsent(subscriber.key(), key -> new LinkedHashSet<>())
+                .add(subscriber);
+        if (position < announced) {
+            read();
+        }
+    }
+
+    private void leave(TreeChangeSubscriber subscriber) {
+        if (upToDate.remove(subscriber)) {
+            Map<String, Set<TreeChangeSubscriber>> all =
+                    subscriber.isSubtree() ? subscribersBySubtree : subscribersByKey;
+            Set<TreeChangeSubscriber> sameKey = all.getOrDefault(subscriber.key(), Set.of());
+            sameKey.remove(subscriber);
+            if (sameKey.isEmpty()) {
+                all.remove(subscriber.key());
+            }
+        }
+    }
+
+    /** Reads new changes and sends them to the up-to-date subscribers. */
+    private void read() {
+        if (isReading || upToDate.isEmpty()) {
+            return;
+        }
+        isReading = true;
+        read(after(position, MAX_CHANGES_PER_READ, "/", true), window -> {
+            isReading = false;
+            if (window == null) {
+                return; // the next tick retries the read
+            }
+            if (window.isGone()) {
+                // This node has installed a snapshot whose change history starts after the shared position.
+                List.copyOf(upToDate).forEach(subscriber -> {
+                    leave(subscriber);
+                    subscriber.closeAsGone(position);
+                });
+                return;
+            }
+            LastTreeChangePerCommand lasts = new LastTreeChangePerCommand(window);
+            window.events().forEach(event -> broadcast(event, lasts));
+            if (position < Math.max(window.newest(), announced)) {
+                read();
+            }
+        });
+    }
+
+    private void broadcast(ReplyFields event, LastTreeChangePerCommand lasts) {
+        long id = event.number("id");
+        if (id <= position) {
+            return;
+        }
+        String key = event.text("key");
+        Map<Long, ByteBuffer> texts = new HashMap<>();
+        broadcast(event, subscribersByKey.get(key), lasts.of(event, key, false), texts);
+        for (String path = key; ; path = parent(path)) {
+            broadcast(event, subscribersBySubtree.get(path), lasts.of(event, path, true), texts);
+            if (path.equals("/")) {
+                break;
+            }
+        }
+        position = id;
+    }
+
+    /**
+     * @param texts the cached encodings of the event, by the last change of the same command that a subscriber receives
+     */
+    private void broadcast(
+            ReplyFields event,
+            @Nullable Set<TreeChangeSubscriber> subscribers,
+            long last,
+            Map<Long, ByteBuffer> texts) {
+        if (subscribers == null) {
+            return;
+        }
+        long id = event.number("id");
+        for (TreeChangeSubscriber subscriber : List.copyOf(subscribers)) {
+            if (subscriber.position() >= id) {
+                continue; // another node has already sent this change to the subscriber
+            }
+            if (subscriber.isWritable() && last != LastTreeChangePerCommand.UNKNOWN) {
+                subscriber.write(id, texts.computeIfAbsent(last, each -> encoded(event, each)));
+            } else {
+                leave(subscriber);
+                subscriber.advanceTo(id - 1);
+                lagging.add(subscriber);
+                catchUp(subscriber);
+            }
+        }
+    }
+
+    static String parent(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    private static ByteBuffer encoded(ReplyFields event, long last) {
+        // A conditional write may create a key, but Tansu reports it as a "set" event.
+        boolean isCas = event.has("conditional") && event.has("value");
+        return ServerSentEvent.of(
+                Long.toString(event.number("id")),
+                isCas ? "set" : event.text("event"),
+                JsonCodec.text(TansuJsonDocuments.ofEvent(event, last)));
+    }
+
+    /** Reads and sends changes for a lagging subscriber, for as long as its connection is writable. */
+    private void catchUp(TreeChangeSubscriber subscriber) {
+        if (!lagging.contains(subscriber) || subscriber.isBusy() || !subscriber.isWritable()) {
+            return;
+        }
+        subscriber.setBusy(true);
+        read(after(subscriber.position(), MAX_CHANGES_PER_READ, subscriber.key(), subscriber.isSubtree()), window -> {
+            subscriber.setBusy(false);
+            if (window == null || !lagging.contains(subscriber)) {
+                return;
+            }
+            if (window.isGone()) {
+                lagging.remove(subscriber);
+                subscriber.closeAsGone(subscriber.position());
+                return;
+            }
+            for (ReplyFields event : window.events()) {
+                if (!subscriber.isWritable()) {
+                    return; // continues when the connection is writable again
+                }
+                subscriber.write(event.number("id"), encoded(event, event.number("last")));
+            }
+            subscriber.advanceTo(window.until());
+            if (subscriber.position() >= window.newest()) {
+                join(subscriber, window.newest());
+            } else {
+                catchUp(subscriber);
+            }
+        });
+    }
+
+    /** Retries failed reads, and sends heartbeats so that clients and proxies keep their connections open. */
+    private void tick() {
+        List.copyOf(lagging).forEach(this::catchUp);
+        read();
+        if (++seconds % HEARTBEAT_SECONDS == 0 && !upToDate.isEmpty()) {
+            ByteBuffer text = ServerSentEvent.id(Long.toString(position));
+            upToDate.forEach(subscriber -> subscriber.heartbeat(position, text));
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.huck.coordination.tree;
+
+import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import java.nio.ByteBuffer;
+
+/**
+ * Serves one {@code FOLLOW} command: sends changes to the client as they happen. The handler has no queue, only a
+ * position in the tree's change history. So a slow client costs no memory, and gets an error if it has missed changes.
+ */
+final class FollowChangesHandler implements ByteHandler, MessageListener {
+    private final TreeChangeFilter filter;
+    private final ByteConnection connection;
+    private final Client client;
+    private final FollowChangesReplyEncoder encoder;
+    private final Runnable stopListening;
+    private Runnable cancelLeaderLossCallback = () -> {};
+    /** All matching changes up to this number have been sent to the client. */
+    private long position;
+
+    /** Initially true, because a notification may arrive before the start position is known. */
+    private boolean isReading = true;
+
+    private boolean hasNewChanges;
+    private boolean isClosed;
+
+    private FollowChangesHandler(Caller caller, TreeChangeFilter filter, ByteConnection connection) {
+        this.filter = filter;
+        this.connection = connection;
+        this.client = connection.node().client();
+        this.encoder = new FollowChangesReplyEncoder(caller.protocol());
+        this.stopListening = connection.node().listen(TreeStore.CHANNEL, this);
+    }
+
+    static ByteHandler of(
+            Caller caller, Command command, ByteConnection connection, LeaderLossMonitor leaderLossMonitor) {
+        FollowChangesHandler handler = new FollowChangesHandler(caller, TreeChangeFilter.ofFollow(command), connection);
+        handler.begin(leaderLossMonitor);
+        return handler;
+    }
+
+    /** Reads the newest change number with a linearizable read, because this node may lag behind the cluster. */
+    private synchronized void begin(LeaderLossMonitor leaderLossMonitor) {
+        cancelLeaderLossCallback = leaderLossMonitor.add(connection.node(), this::onLeaderLoss);
+        client.send(Consistency.HIGH, Command.of("key", "get", "/")).thenAccept(this::begin);
+    }
+
+    private synchronized void onLeaderLoss() {
+        if (!isClosed) {
+            end(new Result.Error("CLUSTERDOWN " + LeaderLossMonitor.ADVICE));
+        }
+    }
+
+    private synchronized void begin(Result root) {
+        if (isClosed) {
+            return;
+        }
+        if (root.isError()) {
+            end(root);
+            return;
+        }
+        long newest = FollowChangesReplyEncoder.field(root, "index").asLong();
+        position = filter.after() == TreeChangeFilter.NOW ? newest : filter.after();
+        if (position > newest) {
+            end(new Result.Error("GONE there are only " + newest + " changes so far, so change " + position
+                    + " was in another cluster, or before a backup was restored: read the nodes again"));
+            return;
+        }
+        read();
+    }
+
+    /**
+     * Also called after a snapshot is installed. The missed changes are read from the history, or the client learns
+     * that they are gone.
+     */
+    @Override
+    public void missed() {
+        received(new byte[0]);
+    }
+
+    @Override
+    public synchronized void received(byte[] newest) {
+        hasNewChanges = true;
+        proceed();
+    }
+
+    @Override
+    public synchronized void writable() {
+        proceed();
+    }
+
+    private void proceed() {
+        if (hasNewChanges && !isReading && !isClosed && connection.isWritable()) {
+            read();
+        }
+    }
+
+    private void read() {
+        isReading = true;
+        hasNewChanges = false;
+        client.send(Consistency.LOW, filter.changesAfter(position)).thenAccept(this::sendChanges);
+    }
+
+    private synchronized void sendChanges(Result changes) {
+        if (isClosed) {
+            return;
+        }
+        if (changes.isError()) {
+            end(changes);
+            return;
+        }
+        isReading = false;
+        for (Result event : ((Result.Array) FollowChangesReplyEncoder.field(changes, "events")).elements()) {
+            if (filter.isOnce()) {
+                end(event);
+                return;
+            }
+            connection.write(encoder.pushed(event));
+        }
+        position = FollowChangesReplyEncoder.field(changes, "until").asLong();
+        hasNewChanges |=
+                position < FollowChangesReplyEncoder.field(changes, "newest").asLong();
+        proceed();
+    }
+
+    private void end(Result last) {
+        connection.write(encoder.reply(last));
+        connection.close();
+        closed();
+    }
+
+    /** Ignores input, as the client can only close the connection. */
+    @Override
+    public void received(ByteBuffer bytes) {}
+
+    @Override
+    public synchronized void closed() {
+        if (!isClosed) {
+            isClosed = true;
+            stopListening.run();
+            cancelLeaderLossCallback.run();
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.huck.coordination.tree;
+
+import static dev.huck.raft.api.Arity.arity;
+
+import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.tree.state.TreeChangeEvent;
+import dev.huck.coordination.tree.state.TreeChangeHistory;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The commands {@code CHANGES}, which returns a batch of the changes after a given one, and {@code FOLLOW}, which
+ * streams changes.
+ */
+final class TreeChangesCommand {
+    static final String NAME = "changes";
+    /** A reply ends with the change that makes it exceed this size. */
+    private static final long MAX_REPLY_BYTES = 1 << 20;
+
+    private final TreeStore tree;
+    private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
+
+    TreeChangesCommand(TreeStore tree) {
+        this.tree = tree;
+    }
+
+    void declare(CommandTable.Builder table) {
+        table.read(NAME, arity(1, 6), this::run, spec -> spec.keys(
+                        KeySpec.after("PATH", 2, 0, 0).access("RO", "access"))
+                .check(TreeChangeFilter::ofChanges)
+                .help(
+                        "Returns the changes after this number. If there are more, continue after 'until'.",
+                        "after",
+                        "[COUNT changes]",
+                        "[PATH path]",
+                        "[SUBTREE]"));
+        table.takeover(
+                "follow",
+                arity(1, 5),
+                (caller, command, connection) ->
+                        FollowChangesHandler.of(caller, command, connection, leaderLossMonitor),
+                spec -> spec.keys(1, 1, 1)
+                        .check(TreeChangeFilter::ofFollow)
+                        .help(
+                                "Sends each change of a node as it happens, or only the next one (ONCE).",
+                                "path",
+                                "[SUBTREE]",
+                                "[AFTER change]",
+                                "[ONCE]"));
+    }
+
+    private void run(ReadContext context, Command command, Reply reply) {
+        TreeChangeFilter filter = TreeChangeFilter.ofChanges(command);
+        long after = filter.after();
+        long newest = tree.state().newest();
+        TreeChangeHistory window = tree.history();
+        long oldest = newest - window.size() + 1;
+        if (after + 1 < oldest) {
+            throw new CommandException("GONE the changes after " + after + " are no longer kept; the oldest is "
+                    + oldest + ". Read the nodes, then the changes after their index");
+        }
+        List<Map<String, ?>> events = new ArrayList<>();
+        long until = Math.max(after, newest);
+        long bytes = 0;
+        long last = 0;
+        for (TreeChangeEvent event : window.after(after)) {
+            if (filter.matches(event)) {
+                if (event.id() > last) {
+                    last = lastSelected(event, filter);
+                }
+                events.add(TreeReplyMaps.of(event.endingWith(last)));
+                bytes += event.bytes();
+                if (events.size() == filter.limit() || bytes > MAX_REPLY_BYTES) {
+                    until = event.id();
+                    break;
+                }
+            }
+        }
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("oldest", oldest);
+        all.put("newest", newest);
+        all.put("until", until);
+        all.put("events", events);
+        reply.value(all);
+    }
+
+    /**
+     * Returns the last change of the same command that matches the client's filter. The client would wait forever for a
+     * change that does not match.
+     */
+    private long lastSelected(TreeChangeEvent first, TreeChangeFilter filter) {
+        List<TreeChangeEvent> rest = tree.history().after(first.id());
+        for (long id = first.last(); id > first.id(); id--) {
+            if (filter.matches(rest.get((int) (id - first.id() - 1)))) {
+                return id;
+            }
+        }
+        return first.id();
+    }
+}

@@ -1,0 +1,32 @@
+package dev.huck.coordination.tree.state;
+
+import dev.huck.raft.api.ReadContext;
+
+/**
+ * The content that is stored at a path, with its change numbers and expiry time.
+ *
+ * @param content the blob, set or queue
+ * @param created the number of the change that created the item
+ * @param updated the number of the last change to the item
+ * @param deadline when the item expires, in replicated time, as nanoseconds since the epoch; {@link #NO_DEADLINE} for never
+ */
+public record StoredTreeItem(TreeNodeContent content, long created, long updated, long deadline) {
+    public static final long NO_DEADLINE = Long.MAX_VALUE;
+    public static final long SECOND = 1_000_000_000;
+    /** The time to live that is reported for an item without an expiry. */
+    public static final long NO_TTL = -1;
+
+    public boolean isExpired(ReadContext context) {
+        return deadline != NO_DEADLINE && context.isPast(deadline);
+    }
+
+    /** Returns the remaining seconds to live, rounded up; {@link #NO_TTL} if the item has no expiry. */
+    public long ttl(long now) {
+        return deadline == NO_DEADLINE ? NO_TTL : Math.max(0, (deadline - now + SECOND - 1) / SECOND);
+    }
+
+    StoredTreeItem withoutElements() {
+        TreeNodeContent outline = content.withoutElements();
+        return outline == content ? this : new StoredTreeItem(outline, created, updated, deadline);
+    }
+}

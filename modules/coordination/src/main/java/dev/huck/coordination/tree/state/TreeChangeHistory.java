@@ -1,0 +1,69 @@
+package dev.huck.coordination.tree.state;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The most recent changes of the tree, for clients that reconnect. The history is replicated state, so a node that has
+ * just installed a snapshot has it too.
+ */
+public final class TreeChangeHistory {
+    static final int MAX_EVENTS = 100_000;
+    static final long MAX_BYTES = 32 << 20;
+
+    private final int maxEvents;
+    private final long maxBytes;
+    /** The first {@link #evictedCount} events are already evicted; they are removed from the list in bulk. */
+    private List<TreeChangeEvent> events = new ArrayList<>();
+
+    private int evictedCount;
+    private long bytes;
+
+    TreeChangeHistory() {
+        this(MAX_EVENTS, MAX_BYTES);
+    }
+
+    TreeChangeHistory(int maxEvents, long maxBytes) {
+        this.maxEvents = maxEvents;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Adds the changes of one command. They are kept at least until the next command, even if they exceed the limits.
+     */
+    public void add(List<TreeChangeEvent> commandEvents) {
+        events.addAll(commandEvents);
+        for (TreeChangeEvent event : commandEvents) {
+            bytes += event.bytes();
+        }
+        while (size() > commandEvents.size() && (size() > maxEvents || bytes > maxBytes)) {
+            bytes -= events.get(evictedCount++).bytes();
+        }
+        if (evictedCount > events.size() / 2) {
+            events = new ArrayList<>(events());
+            evictedCount = 0;
+        }
+    }
+
+    public int size() {
+        return events.size() - evictedCount;
+    }
+
+    /** Returns the retained events, oldest first. The list is valid until the next change. */
+    public List<TreeChangeEvent> events() {
+        return events.subList(evictedCount, events.size());
+    }
+
+    /**
+     * Returns the events after the given change.
+     *
+     * @param id a change number, at least that of the change just before the oldest retained event
+     */
+    public List<TreeChangeEvent> after(long id) {
+        if (size() == 0) {
+            return List.of();
+        }
+        long known = id - events.get(evictedCount).id() + 1;
+        return events().subList((int) Math.min(known, size()), size());
+    }
+}

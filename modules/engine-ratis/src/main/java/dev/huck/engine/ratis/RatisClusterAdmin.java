@@ -1,0 +1,194 @@
+package dev.huck.engine.ratis;
+
+import static dev.huck.engine.ratis.RatisReplicator.requireWired;
+
+import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.monitor.NodeStatusReports;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.server.RaftServer.Division;
+import org.jspecify.annotations.Nullable;
+
+/** Implements Huck's cluster status and administration interface on top of Ratis. Thread-safe. */
+final class RatisClusterAdmin implements ClusterAdmin {
+    private final ProcessResources host;
+    private final NodeIdentityFile folder;
+    private final SnapshotStore snapshots;
+    private @Nullable RatisComponents parts;
+    private volatile boolean stopping;
+    private volatile boolean stopped;
+
+    RatisClusterAdmin(ProcessResources host, NodeIdentityFile folder, SnapshotStore snapshots) {
+        this.host = host;
+        this.folder = folder;
+        this.snapshots = snapshots;
+    }
+
+    /** Supplies the components that are created after this object. Called before Ratis starts. */
+    void wire(RatisComponents all) {
+        parts = all;
+    }
+
+    void markStopping() {
+        stopping = true;
+    }
+
+    void markStopped() {
+        stopped = true;
+    }
+
+    // ---- status
+
+    @Override
+    public NodeStatus status() {
+        long applied = parts == null ? 0 : parts.machine().appliedIndex();
+        long snapshotIndex = Optional.ofNullable(snapshots.newest())
+                .map(newest -> newest.position().index())
+                .orElse(0L);
+        return parts == null || stopped
+                ? statusWithoutCluster(applied, snapshotIndex)
+                : parts.ratis()
+                        .queryDivision(division -> status(division, applied, snapshotIndex))
+                        .orElseGet(() -> statusWithoutCluster(applied, snapshotIndex));
+    }
+
+    /** Returns the status of a node that has not joined a cluster yet, or has left it. */
+    private NodeStatus statusWithoutCluster(long applied, long snapshotIndex) {
+        RatisMemberId self = folder.name();
+        Role role = stopped ? Role.SHUTDOWN : Role.FOLLOWER;
+        ConfigurationInfo none = Configuration.EMPTY.describe(0);
+        return new NodeStatus(
+                self.id(), self.store(), 0, role, 0, Optional.empty(), 0, 0, applied, snapshotIndex, List.of(), none);
+    }
+
+    private NodeStatus status(Division division, long applied, long snapshotIndex) {
+        RatisMemberId self = folder.name();
+        RatisAgreedConfiguration known = requireWired(parts).agreed();
+        List<Member> members = known.members(division.getRaftConf());
+        Map<Long, OptionalLong> progress = progress(division, applied);
+        long committed = division.getRaftLog().getLastCommittedIndex() + 1;
+        return new NodeStatus(
+                self.id(),
+                self.store(),
+                members.isEmpty() ? 0 : clusterId(),
+                role(division),
+                division.getInfo().getCurrentTerm(),
+                Optional.ofNullable(division.getInfo().getLeaderId())
+                        .map(leader -> RatisMemberId.of(leader).address()),
+                division.getRaftLog().getNextIndex(),
+                Math.max(committed, applied),
+                applied,
+                snapshotIndex,
+                members.stream()
+                        .map(member -> member.describe(progress.getOrDefault(member.storeId(), OptionalLong.empty())))
+                        .toList(),
+                known.configuration().describe(committed));
+    }
+
+    private long clusterId() {
+        return folder.cluster() == null ? 0 : requireWired(folder.cluster()).getMostSignificantBits();
+    }
+
+    private static Role role(Division division) {
+        return switch (division.getInfo().getCurrentRole()) {
+            case LEADER -> Role.LEADER;
+            case CANDIDATE -> Role.CANDIDATE;
+            case LISTENER -> Role.LEARNER;
+            default -> Role.FOLLOWER;
+        };
+    }
+
+    /**
+     * Returns each member's log progress by store id: the applied index for this node, and the commit index for the
+     * others, as Ratis reports nothing else.
+     */
+    private Map<Long, OptionalLong> progress(Division division, long applied) {
+        Map<Long, OptionalLong> progress = new HashMap<>();
+        for (CommitInfoProto info : division.getCommitInfos()) {
+            progress.put(RatisMemberId.of(info.getServer()).store(), OptionalLong.of(info.getCommitIndex() + 1));
+        }
+        progress.put(folder.name().store(), OptionalLong.of(applied));
+        return progress;
+    }
+
+    @Override
+    public boolean isUnresponsive(long member) {
+        return parts != null
+                && parts.ratis().followers().entrySet().stream()
+                        .anyMatch(other -> other.getKey().store() == member && !other.getValue());
+    }
+
+    @Override
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    @Override
+    public Map<String, Long> metrics() {
+        return NodeStatusReports.metrics(status(), host);
+    }
+
+    @Override
+    public Map<String, String> stats() {
+        return NodeStatusReports.stats(status(), host, Map.of("engine", RatisEngine.NAME, "recovering", "no"));
+    }
+
+    /**
+     * Lists the members' states from local knowledge, without asking them. Only the leader knows which members respond.
+     */
+    @Override
+    public CompletionStage<List<Map.Entry<String, String>>> peers() {
+        NodeStatus status = status();
+        return CompletableFuture.completedFuture(status.members().stream()
+                .map(member -> Map.entry(
+                        member.address(),
+                        isUnresponsive(member.storeId())
+                                ? "Timeout"
+                                : member.address().equals(status.leader().orElse(""))
+                                        ? "Leader"
+                                        : member.voter() ? "Follower" : "Learner"))
+                .sorted(Map.Entry.comparingByKey())
+                .toList());
+    }
+
+    // ---- administration
+
+    @Override
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        return requireWired(parts).changes().change(change);
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(String idOrAddress) {
+        return requireWired(parts).changes().transfer(idOrAddress);
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot() {
+        requireWired(parts)
+                .founder()
+                .markUsed(); // Otherwise the snapshot file might appear after the node has abandoned its cluster for
+        // another.
+        return requireWired(parts).snapshots().take();
+    }
+
+    @Override
+    public CompletionStage<Void> shrinkLog() {
+        return CompletableFuture.failedFuture(
+                RatisUnsupportedFeatures.command("Ratis shrinks its log itself, after each snapshot"));
+    }
+}

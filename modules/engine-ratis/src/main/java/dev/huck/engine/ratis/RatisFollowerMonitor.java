@@ -1,0 +1,94 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * On the leader, checks several times a second for followers that are or were unreachable. The checks block, so they
+ * run on their own thread.
+ */
+final class RatisFollowerMonitor {
+    private static final long CHECK_INTERVAL_NANOS = 200_000_000L;
+
+    private final EventThread thread;
+    private final RatisServer ratis;
+    private final Supplier<Client> clients;
+    private final Runnable writeEmptyEntry;
+    /** The members that have responded in this term, and whose clients may therefore have blocked commands. */
+    private final Set<RatisMemberId> respondedInTerm = new HashSet<>();
+
+    private long term;
+    private boolean followerWasMissing;
+
+    RatisFollowerMonitor(EventThread thread, RatisServer ratis, Supplier<Client> clients, Runnable writeEmptyEntry) {
+        this.thread = thread;
+        this.ratis = ratis;
+        this.clients = clients;
+        this.writeEmptyEntry = writeEmptyEntry;
+    }
+
+    /** Repeats the check until the thread is closed. */
+    void checkPeriodically() {
+        try {
+            check();
+        } catch (IOException | RuntimeException e) {
+            LoggerFactory.getLogger("dev.huck.raft").debug("can't end the term yet", e);
+        }
+        thread.schedule(CHECK_INTERVAL_NANOS, this::checkPeriodically);
+    }
+
+    private void check() throws IOException {
+        long before = term;
+        term = ratis.term();
+        List<RatisMemberId> members = ratis.members().stream()
+                .map(peer -> RatisMemberId.of(peer.getId()))
+                .toList();
+        Map<RatisMemberId, Boolean> followers = ratis.followers();
+        List<RatisMemberId> answering =
+                followers.keySet().stream().filter(followers::get).toList();
+        respondedInTerm.addAll(answering);
+        if (!members.containsAll(answering)) {
+            // Ratis notices that a joining node has caught up only when that node receives an entry. In a second
+            // attempt to join, the node already has all entries, so the leader writes an empty entry.
+            writeEmptyEntry.run();
+        }
+        // When an attempt to join fails, Ratis also stops replicating to the learners that joined in this term, until
+        // the next term. A follower can also be missing for one check while roles or members change, so two checks in a
+        // row must agree.
+        boolean followerIsMissing = ratis.isLeaderReady()
+                && members.stream().filter(followers::containsKey).count() < members.size() - 1;
+        boolean followerStaysMissing = followerIsMissing && followerWasMissing;
+        followerWasMissing = followerIsMissing;
+        // Blocked commands may belong to clients of an unresponsive member, and would pop elements that no client
+        // receives. A new term cancels all blocked commands, and the live nodes send theirs again.
+        if (term == before
+                && ratis.isLeaderReady()
+                && (followerStaysMissing
+                        || (!answering.containsAll(respondedInTerm) && hasBlockedCommandsOfOtherNodes()))) {
+            ratis.stepDown();
+        } else {
+            respondedInTerm.retainAll(answering);
+        }
+    }
+
+    private boolean hasBlockedCommandsOfOtherNodes() {
+        try (Client client = clients.get()) {
+            String info = client.send("INFO", "clients", "raft")
+                    .toCompletableFuture()
+                    .join()
+                    .asString();
+            return infoField(info, "raft_waiting_commands") > infoField(info, "blocked_clients");
+        }
+    }
+
+    private static long infoField(String info, String name) {
+        return Long.parseLong(info.replaceAll("(?s).*\n" + name + ":(\\d+).*", "$1"));
+    }
+}

@@ -1,0 +1,302 @@
+package dev.huck.engine.ratis;
+
+import static dev.huck.engine.ratis.RatisReplicator.requireWired;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the entries that Ratis has committed to Huck's state machine, without waiting until they are applied. Ratis's
+ * internal entries are passed on as no-op entries, because the state machine's log must have no gaps.
+ */
+final class RatisStateMachineAdapter extends BaseStateMachine {
+    /** How many entries the state machine may lag behind before Ratis's apply thread blocks. */
+    private static final long MAX_UNAPPLIED_ENTRIES = 10_000;
+
+    private static final long MAX_UNAPPLIED_BYTES = 64 << 20;
+
+    private final NodeEnvironment environment;
+    private final RatisSnapshotStorage snapshots;
+    private final SnapshotStore files;
+    private final LogListener events;
+    private @Nullable ReplicatedMachine machine;
+    /** The last entry that was passed to the state machine. Written under the lock, read without it. */
+    private volatile LogPosition lastDelivered = LogPosition.START;
+
+    private long applied;
+    /** The index of the last snapshot that was reported to Ratis. Used only by Ratis's apply thread. */
+    private long reportedSnapshotIndex;
+
+    private long unappliedBytes;
+    private boolean closed;
+
+    /** Receives committed entries and other events of Ratis, in log order. */
+    interface LogListener {
+        /**
+         * Called for each committed entry, before the state machine receives it.
+         *
+         * @param entry the entry as the state machine receives it
+         * @param proposed the proposal stored in Ratis's log; null for an internal entry of Ratis
+         * @return the requests of this node's clients that the entry carries; null if there are none
+         */
+        ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed);
+
+        /** Called when a new leader is known. */
+        void onLeaderChanged(RaftPeerId leader);
+
+        /** Called when the cluster's membership has changed. */
+        void onMembersChanged();
+
+        /** Called when Ratis has failed and can't continue. */
+        void failed(Throwable cause);
+
+        /** Called when a received snapshot with the given configuration has replaced log entries. */
+        void onEntriesSkipped(Configuration configuration);
+
+        /**
+         * Handles an invitation to join another cluster; see {@link ClusterInvitationHandler#invited}. Invitations are not log entries.
+         */
+        String invited(ClusterInvitationHandler.Invitation invitation);
+    }
+
+    RatisStateMachineAdapter(
+            NodeEnvironment environment, SnapshotStore files, RatisSnapshotStorage snapshots, LogListener events) {
+        this.environment = environment;
+        this.files = files;
+        this.snapshots = snapshots;
+        this.events = events;
+    }
+
+    /** Sets the state machine that receives committed entries. Called before Ratis starts. */
+    void setMachine(ReplicatedMachine to) {
+        machine = to;
+        SnapshotStore.SnapshotInfo newest = files.newest();
+        lastDelivered = newest == null ? LogPosition.START : newest.position();
+        applied = lastDelivered.index();
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        super.initialize(server, group, storage);
+        snapshots.init(storage);
+        SnapshotStore.SnapshotInfo newest = files.newest();
+        if (newest != null) {
+            setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(newest.position()));
+        }
+        getLifeCycle().startAndTransition(() -> {});
+    }
+
+    /** On the leader, stamps a proposed entry with the current time and a random seed. */
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        ByteString content = request.getMessage().getContent();
+        RatisProposalEnvelope entry = RatisProposalEnvelope.decode(content);
+        LogEntryCodec.stamped(
+                entry.payload(),
+                environment.wallNanos(),
+                ThreadLocalRandom.current().nextLong());
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setLogData(entry.encode())
+                .build();
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        deliver(entry);
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** Called by Ratis when one of its internal entries is committed. */
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        deliver(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
+        updateLastAppliedTermIndex(term, index);
+    }
+
+    private synchronized void deliver(LogEntryProto entry) {
+        awaitMachine();
+        RatisProposalEnvelope envelope = envelope(entry);
+        LogEntry next = toHuckEntry(entry, envelope);
+        ClientRequest[] requests = events.committed(next, envelope);
+        unappliedBytes += next.payload().length;
+        lastDelivered = new LogPosition(next.index(), next.term());
+        requireWired(machine).apply(List.of(next), Collections.singletonList(requests));
+    }
+
+    private void awaitMachine() {
+        try {
+            while (!closed
+                    && (lastDelivered.index() - applied > MAX_UNAPPLIED_ENTRIES
+                            || unappliedBytes > MAX_UNAPPLIED_BYTES)) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    static @Nullable RatisProposalEnvelope envelope(LogEntryProto entry) {
+        return entry.hasStateMachineLogEntry()
+                ? RatisProposalEnvelope.decode(entry.getStateMachineLogEntry().getLogData())
+                : null;
+    }
+
+    static LogEntry toHuckEntry(LogEntryProto entry, @Nullable RatisProposalEnvelope envelope) {
+        // Replicated time never moves backwards, so a timestamp of 0 leaves it unchanged.
+        byte[] payload =
+                envelope != null && envelope.term() == entry.getTerm() ? envelope.payload() : LogEntryCodec.noop(0);
+        return new LogEntry(entry.getIndex() + 1, entry.getTerm(), payload);
+    }
+
+    /** Records that the state machine has applied the log up to the given index. */
+    synchronized void applied(long index) {
+        applied = index;
+        if (index >= lastDelivered.index()) {
+            unappliedBytes = 0;
+        }
+        notifyAll();
+    }
+
+    /**
+     * Passes the entries after the given index to the state machine again, after the state machine was rebuilt.
+     *
+     * @throws IOException if the log no longer holds those entries
+     */
+    synchronized void redeliver(long after, RaftLog log) throws IOException {
+        applied = after;
+        for (long index = after + 1; index <= lastDelivered.index(); index++) {
+            LogEntryProto entry = log.get(index - 1);
+            if (entry == null) {
+                throw new IOException("the log has lost entry " + index + ", which the machine needs again");
+            }
+            requireWired(machine)
+                    .apply(
+                            List.of(toHuckEntry(entry, envelope(entry))),
+                            Collections.<ClientRequest @Nullable []>singletonList(null));
+        }
+    }
+
+    /** Answers a read request with the index and term of the last entry that was passed to the state machine. */
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        LogPosition last = lastDelivered;
+        return CompletableFuture.completedFuture(Message.valueOf(last.index() + " " + last.term()));
+    }
+
+    /**
+     * Handles invitations. They are sent as stale reads, the only requests that Ratis delivers to a node without
+     * consulting its cluster.
+     */
+    @Override
+    public CompletableFuture<Message> queryStale(Message request, long index) {
+        String refusal = events.invited(
+                ClusterInvitationHandler.Invitation.parse(request.getContent().toStringUtf8()));
+        return CompletableFuture.completedFuture(Message.valueOf(refusal));
+    }
+
+    // ---- snapshots
+
+    /** Reports the newest snapshot to Ratis, which then purges the log entries that the snapshot covers. */
+    @Override
+    public long takeSnapshot() {
+        SnapshotStore.SnapshotInfo newest = files.newest();
+        if (newest == null || newest.position().index() == reportedSnapshotIndex) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        reportedSnapshotIndex = newest.position().index();
+        return reportedSnapshotIndex - 1;
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return snapshots;
+    }
+
+    @Override
+    public void pause() {
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    /** Restores the state machine from a snapshot that Ratis has received from the leader. */
+    @Override
+    public void reinitialize() throws IOException {
+        SnapshotStore.SnapshotInfo received = snapshots.importReceived();
+        LogPosition position = received.position();
+        synchronized (this) {
+            lastDelivered = position;
+            unappliedBytes = 0;
+            applied = position.index();
+            events.onEntriesSkipped(received.configuration());
+            requireWired(machine).restore(position);
+        }
+        setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(position));
+        getLifeCycle().startAndTransition(() -> {});
+    }
+
+    // ---- other notifications from Ratis
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        events.onLeaderChanged(leader);
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        events.onMembersChanged();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        events.failed(cause);
+    }
+
+    /**
+     * Reports a failure if Ratis has stopped by itself. During a normal shutdown of the node the report has no effect.
+     */
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean whole) {
+        if (whole) {
+            events.failed(new IOException("Ratis has stopped; its errors are in the log of the node"));
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        notifyAll();
+        getLifeCycle().checkStateAndClose();
+    }
+}

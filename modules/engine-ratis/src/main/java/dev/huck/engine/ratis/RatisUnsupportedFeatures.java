@@ -1,0 +1,40 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+
+/**
+ * Refuses the options and commands that the Ratis engine does not support, so that no user relies on them.
+ * docs/reference/ratis.md lists the same features.
+ */
+final class RatisUnsupportedFeatures {
+    static final String ERROR_PREFIX = "ERR not with this engine: ";
+    private static final String RATIS_OWNS_LOG = "Ratis has its own log, and sends snapshots itself";
+
+    private RatisUnsupportedFeatures() {}
+
+    static void refuse(Options options) {
+        refuse(options.expect() > 0, "--expect; start one node alone, and the others with --join");
+        refuse(options.discover().isPresent(), "--discover; name the members with --join");
+        refuse(options.readmit(), "--readmit; remove the lost member, then join");
+        refuse(options.peerSecret().isPresent(), "--peer-secret; use --insecure in a network of the nodes' own");
+        refuse(options.tlsCert().isPresent(), "--tls-cert; let a proxy speak TLS");
+        refuse(options.backend().isPresent(), "--backend; " + RATIS_OWNS_LOG);
+        refuse(options.logTailBytes() != Options.builder().build().logTailBytes(), "--log-tail; " + RATIS_OWNS_LOG);
+        refuse(options.compression(), "--compression; " + RATIS_OWNS_LOG);
+        refuse(options.snapshotBytesPerSecond() > 0, "--snapshot-rate; " + RATIS_OWNS_LOG);
+        refuse(options.snapshotsFromMembers(), "--snapshots-from-members; " + RATIS_OWNS_LOG);
+        refuse(options.protocolMax() > 0, "--protocol-max; nodes speak Ratis's protocol");
+        refuse(options.checkInvariants(), "--check-invariants; they are those of Huck's own engine");
+    }
+
+    static void refuse(boolean wanted, String what) {
+        if (wanted) {
+            throw new HuckException.StartFailed(ERROR_PREFIX + what, null);
+        }
+    }
+
+    static HuckException command(String what) {
+        return new HuckException.Rejected(ERROR_PREFIX + what);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.core.ObjectCodec;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Hashtable;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the iteration order of sets and maps deterministic. A hash table's order depends on how large the table once
+ * was, and for enum keys on the JVM, so a restored node could not reproduce it.
+ */
+final class DeterministicIterationOrder {
+    private static final List<Class<?>> HASHED = List.of(
+            HashMap.class,
+            HashSet.class,
+            Hashtable.class,
+            ConcurrentMap.class,
+            ConcurrentHashMap.KeySetView.class,
+            IdentityHashMap.class,
+            WeakHashMap.class);
+
+    private static final List<Class<?>> ORDERED =
+            List.of(LinkedHashMap.class, LinkedHashSet.class, SortedMap.class, SortedSet.class);
+
+    private record KeyedElement(String text, Object element) {}
+
+    private DeterministicIterationOrder() {}
+
+    /** Whether the iteration order of a collection class depends on hash codes. */
+    static boolean isHashed(Class<?> type) {
+        return HASHED.stream().anyMatch(hashed -> hashed.isAssignableFrom(type))
+                && ORDERED.stream().noneMatch(kept -> kept.isAssignableFrom(type));
+    }
+
+    /** Whether a collection or map has a defined iteration order. Also works for views and unmodifiable wrappers. */
+    static boolean isOrdered(Object container) {
+        if (container instanceof Map<?, ?> map) {
+            return map instanceof EnumMap || isOrdered(map.keySet());
+        }
+        return !(container instanceof Set<?> set)
+                || set instanceof EnumSet
+                || set instanceof CopyOnWriteArraySet
+                || set.spliterator().hasCharacteristics(Spliterator.ORDERED);
+    }
+
+    /**
+     * Returns a copy of an unordered set or map, sorted by the JSON text of its elements or keys. Returns ordered
+     * containers unchanged.
+     */
+    static Object sorted(ObjectCodec codec, Object container) throws IOException {
+        if (isOrdered(container)) {
+            return container;
+        }
+        ObjectMapper json = (ObjectMapper) codec;
+        List<KeyedElement> all = new ArrayList<>();
+        if (container instanceof Map<?, ?> map) {
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                all.add(new KeyedElement(json.writeValueAsString(Collections.singletonMap(entry.getKey(), 0)), entry));
+            }
+            all.sort(Comparator.comparing(KeyedElement::text));
+            Map<Object, Object> sorted = new LinkedHashMap<>();
+            for (KeyedElement keyed : all) {
+                Map.Entry<?, ?> entry = (Map.Entry<?, ?>) keyed.element();
+                sorted.put(entry.getKey(), entry.getValue());
+            }
+            return sorted;
+        }
+        for (Object element : (Collection<?>) container) {
+            all.add(new KeyedElement(json.writeValueAsString(element), element));
+        }
+        all.sort(Comparator.comparing(KeyedElement::text));
+        Set<Object> sorted = new LinkedHashSet<>();
+        all.forEach(keyed -> sorted.add(keyed.element()));
+        return sorted;
+    }
+
+    /** Sorts a deserialized set or map with the original's comparator, which the JSON does not contain. */
+    @SuppressWarnings("unchecked") // both containers belong to the same field
+    static @Nullable Object withComparatorOf(@Nullable Object original, @Nullable Object read) {
+        if (original instanceof SortedMap<?, ?> map && read instanceof Map<?, ?> content) {
+            Map<Object, Object> sorted = new TreeMap<>((Comparator<Object>) map.comparator());
+            sorted.putAll(content);
+            return sorted;
+        }
+        if (original instanceof SortedSet<?> set && read instanceof Collection<?> content) {
+            Set<Object> sorted = new TreeSet<>((Comparator<Object>) set.comparator());
+            sorted.addAll(content);
+            return sorted;
+        }
+        return read;
+    }
+}

@@ -1,0 +1,189 @@
+package dev.huck.service.http.server;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Resource;
+import dev.huck.service.http.Response;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** An HTTP request that is being received or handled, together with the resource that it is routed to. */
+final class IncomingHttpRequest implements Request {
+    private static final String FORM = "application/x-www-form-urlencoded";
+    private static final int MAX_PARAMETERS = 1_000;
+
+    private final ByteConnection connection;
+    private final HttpRequest head;
+    private final String path;
+    private final Map<String, List<String>> query;
+    private final HttpRouter.Route route;
+    private final ByteArrayOutputStream bodyBuffer = new ByteArrayOutputStream(0);
+    private byte[] body = {};
+
+    /**
+     * Creates a request whose headers have arrived.
+     *
+     * @throws IllegalArgumentException if the request's URL is not valid
+     */
+    IncomingHttpRequest(ByteConnection connection, HttpRequest head, HttpRouter resources) {
+        this.connection = connection;
+        this.head = head;
+        QueryStringDecoder uri = decoder(head.uri(), true);
+        this.path = utf8(uri.path());
+        this.query = utf8(uri.parameters());
+        this.route = resources.route(head.method().name(), path);
+    }
+
+    /**
+     * Returns a decoder that yields one character for each byte. With UTF-8, Netty would silently replace invalid
+     * bytes.
+     */
+    private static QueryStringDecoder decoder(String text, boolean hasPath) {
+        return new QueryStringDecoder(text, StandardCharsets.ISO_8859_1, hasPath, MAX_PARAMETERS, true);
+    }
+
+    private static Map<String, List<String>> utf8(Map<String, List<String>> parameters) {
+        Map<String, List<String>> decoded = new LinkedHashMap<>();
+        parameters.forEach((name, values) -> decoded.put(
+                utf8(name), values.stream().map(IncomingHttpRequest::utf8).toList()));
+        return decoded;
+    }
+
+    private static String utf8(String bytes) {
+        if (bytes.chars().allMatch(each -> each < 0x80)) {
+            return bytes;
+        }
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(StandardCharsets.ISO_8859_1.encode(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(
+                    "a form must be UTF-8; send other bytes as the body, with their own Content-Type", e);
+        }
+    }
+
+    HttpRequest head() {
+        return head;
+    }
+
+    Resource resource() {
+        return route.resource();
+    }
+
+    /** Whether this is a HEAD request, whose response has no body. */
+    boolean isHead() {
+        return head.method().name().equals("HEAD");
+    }
+
+    /** Whether the body is longer than the given length, or is chunked and so of unknown length. */
+    boolean bodyMayExceed(int length) {
+        return HttpUtil.isTransferEncodingChunked(head) || HttpUtil.getContentLength(head, 0L) > length;
+    }
+
+    /**
+     * Appends a received part of the body.
+     *
+     * @return false if the body becomes longer than the resource allows
+     */
+    boolean appendBody(ByteBuf part) {
+        if (bodyBuffer.size() + part.readableBytes() > resource().longestBody()) {
+            return false;
+        }
+        byte[] bytes = new byte[part.readableBytes()];
+        part.getBytes(part.readerIndex(), bytes);
+        bodyBuffer.writeBytes(bytes);
+        return true;
+    }
+
+    void complete() {
+        body = bodyBuffer.toByteArray();
+    }
+
+    @Override
+    public String method() {
+        return isHead() ? "GET" : head.method().name();
+    }
+
+    @Override
+    public String path() {
+        return path;
+    }
+
+    @Override
+    public String below() {
+        return route.below();
+    }
+
+    @Override
+    public Map<String, List<String>> query() {
+        return query;
+    }
+
+    @Override
+    public Optional<String> header(String name) {
+        return Optional.ofNullable(head.headers().get(name));
+    }
+
+    @Override
+    public byte[] body() {
+        return body;
+    }
+
+    @Override
+    public Map<String, List<String>> form() {
+        CharSequence type = HttpUtil.getMimeType(header("content-type").orElse(""));
+        if (type == null || !FORM.equalsIgnoreCase(type.toString().strip())) {
+            return Map.of();
+        }
+        // The decoder is meant for URLs, and would stop at a '#'.
+        String text = new String(body, StandardCharsets.ISO_8859_1).replace("#", "%23");
+        return utf8(decoder(text, false).parameters());
+    }
+
+    @Override
+    public Client client() {
+        return connection.client();
+    }
+
+    @Override
+    public CompletionStage<Response> atLeader(Command command, Response done) {
+        return client().ask(command)
+                .thenCompose(answer -> answer.result().isError()
+                        ? HttpLeaderForwarder.forwardIfNotLeader(Response.error(answer), this, connection)
+                        : CompletableFuture.completedFuture(done));
+    }
+
+    @Override
+    public Node node() {
+        return connection.node();
+    }
+
+    @Override
+    public boolean mayWatch() {
+        BasicCredentials credentials = BasicCredentials.of(head.headers().get(HttpHeaderNames.AUTHORIZATION));
+        return connection.mayWatch(credentials.user(), credentials.password());
+    }
+
+    @Override
+    public boolean may(Command command) {
+        BasicCredentials credentials = BasicCredentials.of(head.headers().get(HttpHeaderNames.AUTHORIZATION));
+        return connection.may(credentials.user(), credentials.password(), command);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.huck.raft.core.engine;
+
+import dev.huck.raft.core.model.message.DigestMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the messages with which members compare their state digests. These messages bypass the log and may be lost. */
+public interface StateDigestChannel {
+
+    /** Returns this node's store id. */
+    long self();
+
+    /**
+     * Returns the address of a member.
+     *
+     * @param member the member's store id
+     * @return host:port; null if the address is unknown
+     */
+    @Nullable
+    String addressOf(long member);
+
+    /**
+     * Sends a digest message to another node.
+     *
+     * @param address the recipient's host:port
+     * @param member the recipient's store id; 0 for whichever node listens at the address
+     */
+    void send(String address, long member, DigestMessage message);
+}

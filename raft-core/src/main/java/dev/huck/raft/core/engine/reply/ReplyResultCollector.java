@@ -1,0 +1,149 @@
+package dev.huck.raft.core.engine.reply;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ReplySink;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A sink that turns replies into {@link Result}s. Replies are stored flat, so that they can be rewound, and converted
+ * when they are taken.
+ */
+public final class ReplyResultCollector implements ReplySink {
+    private static final int BYTES_PER_ITEM = 32;
+
+    /** The results written so far, and {@link AggregateHeader}s followed by their elements. */
+    private final List<Object> written = new ArrayList<>();
+
+    /** For each item, the total bytes up to and including it. */
+    private final List<Integer> bytes = new ArrayList<>();
+
+    private int at;
+
+    private record AggregateHeader(int elements) {}
+
+    private record StateMachineError(Result.Error error) {}
+
+    /**
+     * Returns the replies written since the last call.
+     *
+     * @return complete replies, in order
+     */
+    public List<Answer> take() {
+        List<Answer> results = new ArrayList<>();
+        at = 0;
+        while (at < written.size()) {
+            boolean failure = written.get(at) instanceof StateMachineError;
+            Result result = next();
+            results.add(failure ? new Answer(result, Answer.Outcome.ANSWERED) : Answer.of(result));
+        }
+        written.clear();
+        bytes.clear();
+        return results;
+    }
+
+    private Result next() {
+        Object item = written.get(at++);
+        if (item instanceof Result result) {
+            return result;
+        }
+        if (item instanceof StateMachineError failure) {
+            return failure.error;
+        }
+        List<Result> elements = new ArrayList<>();
+        for (int missing = ((AggregateHeader) item).elements; missing > 0; missing--) {
+            elements.add(next());
+        }
+        return new Result.Array(elements);
+    }
+
+    @Override
+    public void simple(String text) {
+        add(new Result.Simple(text), 2 * text.length());
+    }
+
+    @Override
+    public void error(String message) {
+        add(new Result.Error(message), 2 * message.length());
+    }
+
+    @Override
+    public void failure(String message) {
+        add(new StateMachineError(new Result.Error(message)), 2 * message.length());
+    }
+
+    @Override
+    public void integer(long value) {
+        add(new Result.Int(value), 0);
+    }
+
+    @Override
+    public void bulk(byte[] from, int offset, int length) {
+        add(new Result.Bulk(Arrays.copyOfRange(from, offset, offset + length)), length);
+    }
+
+    @Override
+    public void nil() {
+        add(new Result.Nil(), 0);
+    }
+
+    @Override
+    public void nilArray() {
+        add(new Result.Nil(), 0);
+    }
+
+    @Override
+    public void array(int size) {
+        add(new AggregateHeader(size), 0);
+    }
+
+    @Override
+    public void map(int size) {
+        add(new AggregateHeader(Math.multiplyExact(2, size)), 0);
+    }
+
+    @Override
+    public void set(int size) {
+        add(new AggregateHeader(size), 0);
+    }
+
+    @Override
+    public void decimal(double value) {
+        add(new Result.Decimal(value), 0);
+    }
+
+    @Override
+    public void bool(boolean value) {
+        add(new Result.Bool(value), 0);
+    }
+
+    @Override
+    public void verbatim(String text) {
+        bulk(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Rewind marks need only approximate sizes. The sum saturates, so two marks could only coincide beyond two
+     * gigabytes.
+     */
+    private void add(Object item, int length) {
+        bytes.add((int) Math.min(Integer.MAX_VALUE, (long) mark() + BYTES_PER_ITEM + length));
+        written.add(item);
+    }
+
+    @Override
+    public int mark() {
+        return bytes.isEmpty() ? 0 : bytes.get(bytes.size() - 1);
+    }
+
+    @Override
+    public void rewind(int mark) {
+        while (mark() > mark) {
+            bytes.remove(bytes.size() - 1);
+            written.remove(written.size() - 1);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicatedMachineFactory;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.command.BuiltInCommands;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.ServerWiring;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the engine-independent part of a node: the state machine, the built-in commands and the client connections.
+ */
+public final class ClientServingComponents implements ReplicatedMachineFactory {
+    private final ProcessResources host;
+    private final Supplier<? extends Machine> machines;
+    private final SnapshotStore snapshots;
+    private final Runnable shutdown;
+    // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
+    // node.
+    private @Nullable ServerWiring wiring;
+
+    /**
+     * Creates a service that serves no clients until {@link #open} is called.
+     *
+     * @param host the resources that the whole process shares
+     * @param machines creates new state machine instances
+     * @param snapshots the stored snapshots of the state machine
+     * @param shutdown starts stopping the node, without waiting for the end
+     */
+    public ClientServingComponents(
+            ProcessResources host, Supplier<? extends Machine> machines, SnapshotStore snapshots, Runnable shutdown) {
+        this.shutdown = shutdown;
+        this.host = host;
+        this.machines = machines;
+        this.snapshots = snapshots;
+    }
+
+    @Override
+    public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel mail) {
+        NodeEnvironment environment = host.environment();
+        ClientCounters counters = new ClientCounters(environment.nanoTime());
+        BuiltInCommands commands = new BuiltInCommands(
+                host,
+                cluster,
+                counters,
+                snapshots,
+                this::client,
+                shutdown,
+                host.transport().commands(),
+                host.transport().settings());
+        ServerWiring opened = new ServerWiring(host, machines, snapshots, replicator, mail, commands, counters);
+        commands.check(opened.context().machine());
+        opened.runner().boot();
+        wiring = opened;
+        return opened.runner();
+    }
+
+    /**
+     * Creates the handler for a new client connection.
+     *
+     * @param connection receives the replies
+     * @return the handler that receives the connection's commands
+     */
+    public Session connected(ClientConnection connection) {
+        return new ClientHandler(connection, context(), runner());
+    }
+
+    /** Opens an in-process client with all permissions. */
+    public Client client() {
+        return new LocalClient(context(), runner());
+    }
+
+    /**
+     * Opens an in-process client that acts for a connection of another protocol, such as HTTP.
+     *
+     * @param remote the address of that connection's client
+     */
+    public Client client(String remote) {
+        return new LocalClient(context(), runner(), remote);
+    }
+
+    /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
+    public Runnable listen(String channel, MessageListener listener) {
+        return context().pubSub().listen(channel, listener);
+    }
+
+    /** Whether the given credentials permit a command. */
+    public boolean isPermitted(String remote, String user, String password, Command command) {
+        try (LocalClient client = new LocalClient(context(), runner(), remote)) {
+            return client.isPermitted(user, password, command);
+        }
+    }
+
+    /** Returns the statistics about clients. */
+    public ClientCounters counters() {
+        return context().counters();
+    }
+
+    /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
+    @Nullable
+    public String outOfServiceError() {
+        return runner().outOfServiceError();
+    }
+
+    ReplicatedClientState replicatedClients() {
+        return wiring().replicatedClients();
+    }
+
+    private SharedConnectionContext context() {
+        return wiring().context();
+    }
+
+    private StateMachineRunner runner() {
+        return wiring().runner();
+    }
+
+    private ServerWiring wiring() {
+        return Objects.requireNonNull(wiring, "not open");
+    }
+}

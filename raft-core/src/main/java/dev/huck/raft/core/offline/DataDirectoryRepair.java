@@ -1,0 +1,95 @@
+package dev.huck.raft.core.offline;
+
+import dev.huck.raft.api.DirectoryChange;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.core.platform.jvm.LogFolder;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.replica.recovery.OfflineRecovery;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Repairs damage in a stopped node's directory in the same way as the node's next start would. */
+final class DataDirectoryRepair implements DirectoryChange {
+    private final OfflineNodeDirectory node;
+    private final boolean isOpened;
+    private final List<DirectoryDamage> damages;
+
+    /**
+     * Plans the repair.
+     *
+     * @param isOpened whether the log can be opened and its end is known
+     */
+    DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<DirectoryDamage> damages) {
+        this.node = node;
+        this.isOpened = isOpened;
+        this.damages = damages;
+    }
+
+    private static boolean isLogDamage(DirectoryDamage damage) {
+        return damage.file().equals(LogFolder.NAME);
+    }
+
+    @Override
+    public List<String> steps() {
+        List<String> steps = new ArrayList<>();
+        for (DirectoryDamage damage : damages) {
+            if (damage.file().equals("node")) {
+                steps.add("Rewrite the damaged copy in the file node from the intact one.");
+            } else if (damage.file().equals(DataDirectoryScan.SALVAGED_TAIL)) {
+                steps.add("Rename the damaged file remnant to remnant.bad, and mark this node as recovering, because it"
+                        + " may have lost entries that it acknowledged.");
+            } else if (damage.file().equals(DataDirectoryScan.LOG_FILES)) {
+                steps.add("Rewrite the log's files with all intact entries.");
+            } else if (!isLogDamage(damage)) {
+                steps.add("Keep " + damage.file() + " as " + damage.file() + ".bad, and use the previous snapshot.");
+            }
+        }
+        DirectoryDamage first = damages.stream()
+                .filter(DataDirectoryRepair::isLogDamage)
+                .findFirst()
+                .orElse(null);
+        if (first != null && canTruncateAt(first)) {
+            steps.add("Truncate the log before entry " + first.index()
+                    + ", and save the intact entries after it in the file remnant.");
+        } else if (first != null) {
+            steps.add("Mark this node as recovering, because it may have lost entries that it acknowledged, rename the"
+                    + " log to log.bad, and start an empty one after the newest intact snapshot.");
+        }
+        return steps;
+    }
+
+    /**
+     * Whether the log can be truncated at the damage, keeping its intact entries: the damaged index and the log's end
+     * must be known.
+     */
+    private boolean canTruncateAt(DirectoryDamage first) {
+        return first.index() > 0 && isOpened;
+    }
+
+    @Override
+    public List<String> losses() {
+        DirectoryDamage first = damages.stream()
+                .filter(DataDirectoryRepair::isLogDamage)
+                .findFirst()
+                .orElse(null);
+        if (first == null) {
+            return List.of();
+        }
+        return List.of(
+                canTruncateAt(first)
+                        ? "Damaged entries that no snapshot here covers. The node gets them back from other nodes that"
+                                + " have them, and does not lead until then."
+                        : "Entries that no snapshot here covers. The node gets them again from its cluster's leader,"
+                                + " and until then neither votes nor counts towards a commit.");
+    }
+
+    @Override
+    public List<String> carryOut() {
+        return node.change(environment -> {
+            try (NodeFile file = NodeFile.open(environment.disk());
+                    OfflineRecovery repair = OfflineRecovery.begin(environment, file)) {
+                return repair.describeRepairs();
+            }
+        });
+    }
+}

@@ -1,0 +1,131 @@
+package dev.huck.raft.core.platform.env;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.spi.CorruptLogException;
+import dev.huck.raft.api.spi.DiscoveryProvider;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * A node's sources of nondeterminism: in production, threads, clocks, files and sockets; in the simulator, one thread
+ * and virtual time.
+ */
+public interface NodeEnvironment extends AutoCloseable {
+
+    /** @return monotonic time in nanoseconds, with an arbitrary origin */
+    long nanoTime();
+
+    /** @return the wall clock in nanoseconds since the epoch */
+    long wallNanos();
+
+    /**
+     * @return an id of the current boot of the operating system; empty if unknown
+     */
+    String bootId();
+
+    /**
+     * @return a random generator for ids, seeds and election timeouts; only for the thread that opens the node and the
+     *     event loop's thread
+     */
+    RandomGenerator random();
+
+    /**
+     * Returns the limits that have no option. In tests, small limits make rare cases common: an append split into
+     * several messages, entries that must be read from the log store, a snapshot in many chunks.
+     *
+     * @return the limits
+     */
+    default ConsensusLimits limits() {
+        return ConsensusLimits.DEFAULT;
+    }
+
+    /**
+     * Reduces a configured memory limit to the memory that is available. Called for each kind of use: commands in
+     * progress, proposals in the core, partially received commands, and replies being sent to a client or to a
+     * follower.
+     *
+     * @param wanted the configured limit in bytes
+     * @return the limit in bytes, at most {@code wanted}
+     */
+    default long memoryBudget(long wanted) {
+        return wanted;
+    }
+
+    /** @return the heap; empty if it can't become full */
+    default Optional<HeapMeter> heap() {
+        return Optional.empty();
+    }
+
+    /**
+     * Creates an event thread.
+     *
+     * @param name its name in thread dumps: {@code loop}, {@code log}, {@code machine}, {@code files}
+     * @return the thread
+     */
+    EventThread newThread(String name);
+
+    /** @return the node's directory */
+    Disk disk();
+
+    /**
+     * @return a meter for disk space; empty if there is no disk that can become full
+     */
+    default Optional<DiskSpace.DiskSpaceMeter> space() {
+        return Optional.empty();
+    }
+
+    /**
+     * Opens the log store.
+     *
+     * @param durability the durability level
+     * @return the store
+     * @throws CorruptLogException if it is damaged; nothing is changed
+     * @throws IOException when it can't be opened
+     */
+    LogStore openLog(Durability durability) throws IOException;
+
+    /**
+     * Renames a damaged log, so that {@link #openLog} creates a new one. No log store may be open. The rename is
+     * durable on return. At most two damaged logs are kept: that of the last first failure, and that of the last
+     * repeated failure.
+     *
+     * @param again whether this is a repeated failure, so that the log set aside earlier must be kept as well
+     * @return the damaged log's new path, for messages
+     * @throws IOException if the operation failed
+     */
+    String setLogAside(boolean again) throws IOException;
+
+    /**
+     * Whether the log is lost when the process ends. Then each start creates a new node identity, because an old
+     * identity without its log could vote twice.
+     *
+     * @return true for a log in memory
+     */
+    default boolean isLogVolatile() {
+        return false;
+    }
+
+    /**
+     * @return the providers that discover other nodes by a cluster name; may be empty
+     */
+    default List<DiscoveryProvider> discoveryProviders() {
+        return List.of();
+    }
+
+    /**
+     * Binds the transport.
+     *
+     * @return the transport, not started
+     * @throws IOException if the port can't be bound
+     */
+    Transport openTransport() throws IOException;
+
+    /** Ends the event threads and unlocks the directory. Idempotent. */
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,165 @@
+package dev.huck.raft.core.replica.loop;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MemberReport;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.PastEvent;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.replica.monitor.NodeStatusReports;
+import dev.huck.raft.core.replica.monitor.RaftStatusView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Gives operators and administrative commands access to a Raft group: its status, membership changes, snapshots and
+ * leadership transfers. Thread-safe.
+ */
+public final class RaftClusterAdmin implements ClusterAdmin {
+    private final RaftGroupComponents group;
+    private final RaftEventLoop loop;
+
+    RaftClusterAdmin(RaftGroupComponents group, RaftEventLoop loop) {
+        this.group = group;
+        this.loop = loop;
+    }
+
+    @Override
+    public NodeStatus status() {
+        return status(loop.view());
+    }
+
+    private NodeStatus status(RaftStatusView view) {
+        return NodeStatusReports.status(
+                view, group.record, group.peers, group.machine.appliedIndex(), loop.isStopped());
+    }
+
+    @Override
+    public boolean isUnresponsive(long member) {
+        return loop.view().silent().contains(member);
+    }
+
+    @Override
+    public boolean isStopping() {
+        return group.shutdown.isInProgress();
+    }
+
+    @Override
+    public String bootstrapStatus() {
+        return group.bootstrap.waitReason();
+    }
+
+    @Override
+    public Map<String, String> stats() {
+        RaftStatusView view = loop.view();
+        long diverged = group.observer.divergence().ownDivergenceIndex();
+        return NodeStatusReports.stats(
+                status(view),
+                group.host,
+                NodeStatusReports.raftEngineStats(view, group.observer.contactNanos(), diverged));
+    }
+
+    @Override
+    public Map<String, Long> metrics() {
+        RaftStatusView view = loop.view();
+        Map<String, Long> all = NodeStatusReports.metrics(status(view), group.host);
+        all.putAll(NodeStatusReports.raftEngineMetrics(view, group.limits, group.inboundLimiter));
+        return all;
+    }
+
+    @Override
+    public CompletionStage<List<Map.Entry<String, String>>> peers() {
+        CompletableFuture<List<Map.Entry<String, String>>> future = new CompletableFuture<>();
+        return runOnEventLoop(
+                future, () -> group.statusPoller.pollAll(group.raft.configuration(), group.raft.role(), future));
+    }
+
+    /** Asks a member for its metrics; implements {@link dev.huck.raft.api.Node#report}. */
+    public CompletionStage<Optional<MemberReport>> report(String address) {
+        CompletableFuture<Optional<MemberReport>> future = new CompletableFuture<>();
+        return runOnEventLoop(
+                future,
+                () -> group.statusPoller.requestReport(address, group.raft.configuration(), group.raft.role(), future));
+    }
+
+    /** Returns the metrics that this node reports to other members. Called only on the event-loop thread. */
+    Map<String, Long> reportedMetrics() {
+        Map<String, Long> figures =
+                NodeStatusReports.memberMetrics(group.raft, group.machine.appliedIndex(), group.host.metrics());
+        figures.put("stopping", isStopping() ? 1L : 0L);
+        return figures;
+    }
+
+    /** Returns the node's most recent events; implements {@link dev.huck.raft.api.Node#pastEvents}. */
+    public List<PastEvent> pastEvents() {
+        return group.observer.pastEvents();
+    }
+
+    @Override
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        return runOnEventLoop(
+                future,
+                () -> group.membershipRequests.change(
+                        change,
+                        RaftStatusView.of(group.raft),
+                        group.host.options().joinTimeout().toNanos(),
+                        future));
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot() {
+        CompletableFuture<Long> future = new CompletableFuture<>();
+        return runOnEventLoop(future, () -> group.snapshotCoordinator.request(group.raft.snapshot(), future));
+    }
+
+    @Override
+    public CompletionStage<Void> shrinkLog() {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        return runOnEventLoop(future, () -> shrinkLog(future));
+    }
+
+    /** Shrinks the log in small steps, so that writes that arrive meanwhile are not delayed. */
+    private void shrinkLog(CompletableFuture<Void> future) {
+        boolean[] more = new boolean[1];
+        group.writer.run(store -> more[0] = store.shrink(), () -> {
+            if (more[0]) {
+                shrinkLog(future);
+            } else {
+                future.complete(null);
+            }
+        });
+    }
+
+    /** Transfers leadership to the voter with the most complete log. */
+    public CompletionStage<Void> transferLeadership() {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        return runOnEventLoop(future, () -> group.transfers.begin(future));
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(String idOrAddress) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        return runOnEventLoop(future, () -> {
+            if (group.raft.role() == Role.LEADER) {
+                group.transfers.begin(idOrAddress, future);
+            } else {
+                future.completeExceptionally(group.membershipRequests.notLeaderError(RaftStatusView.of(group.raft)));
+            }
+        });
+    }
+
+    private <T> CompletionStage<T> runOnEventLoop(CompletableFuture<T> future, Runnable task) {
+        if (loop.isStopped()) {
+            future.completeExceptionally(new HuckException.Stopped("ERR the node has stopped"));
+        } else {
+            group.calls.add(future);
+            group.mailbox.post(task);
+        }
+        return future;
+    }
+}

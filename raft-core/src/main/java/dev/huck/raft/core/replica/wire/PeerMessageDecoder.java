@@ -1,0 +1,287 @@
+package dev.huck.raft.core.replica.wire;
+
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.EnumCodes;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.BootstrapAnnouncement;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
+import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
+import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
+import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
+import dev.huck.raft.core.model.message.MemberStatusMessage;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.RaftMessage.Append;
+import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
+import dev.huck.raft.core.model.message.RaftMessage.Applied;
+import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntries;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntriesReply;
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.model.message.RaftMessage.PreVote;
+import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryQuery;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryQueryReply;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryTarget;
+import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
+import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
+import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the part of a frame that {@link PeerMessageEncoder} writes, and defines the type codes of the messages. */
+final class PeerMessageDecoder {
+    static final EnumCodes<Role> ROLE =
+            new EnumCodes<>(List.of(Role.FOLLOWER, Role.CANDIDATE, Role.LEADER, Role.LEARNER, Role.SHUTDOWN));
+
+    static final byte PRE_VOTE = 1;
+    static final byte PRE_VOTE_REPLY = 2;
+    static final byte REQUEST_VOTE = 3;
+    static final byte VOTE_REPLY = 4;
+    static final byte APPEND = 5;
+    static final byte APPEND_REPLY = 6;
+    static final byte INSTALL_SNAPSHOT = 7;
+    static final byte SNAPSHOT_REPLY = 8;
+    static final byte TIMEOUT_NOW = 9;
+    static final byte JOIN_REQUEST = 10;
+    static final byte JOIN_REPLY = 11;
+    static final byte INVITATION = 12;
+    static final byte RECOVERY_TARGET = 13;
+    static final byte RECOVERY_QUERY = 14;
+    static final byte RECOVERY_QUERY_REPLY = 15;
+    static final byte STATUS_REQUEST = 16;
+    static final byte STATUS_REPLY = 17;
+    static final byte READ_INDEX_REQUEST = 18;
+    static final byte READ_INDEX_REPLY = 19;
+    static final byte OUTDATED = 25; // the codes in between belong to ForwardingCodec
+    static final byte DIGEST_REPORT = 30;
+    static final byte DIGEST_REQUEST = 31;
+    static final byte DIGEST_REPLY = 32;
+    static final byte SERVE_CHUNK = 33;
+    static final byte CHUNK_UNAVAILABLE = 34;
+    static final byte FETCH_ENTRIES = 35;
+    static final byte FETCH_ENTRIES_REPLY = 36;
+    static final byte BOOTSTRAP_ANNOUNCEMENT = 39;
+    static final byte CONFIRM_JOIN = 40;
+
+    /** The encoded size of an entry in {@link Append} without its payload: the term and the payload's length. */
+    private static final int ENTRY_HEADER = 8 + 4;
+
+    /** The encoded size of a statistic in {@link MemberStatusMessage.StatusReply} without its name: the name's length and the value. */
+    private static final int STATISTIC_BYTES = 4 + 8;
+
+    private PeerMessageDecoder() {}
+
+    /**
+     * Returns the oldest protocol version that can express the message, so that older nodes understand as many messages
+     * as possible.
+     */
+    static int version(PeerMessage message) {
+        boolean two = message instanceof ServeChunk
+                || message instanceof ChunkUnavailable
+                || message instanceof FetchEntries
+                || message instanceof FetchEntriesReply
+                || (message instanceof InstallSnapshot install && isServed(install))
+                || (message instanceof Append append && append.applied() != null)
+                || (message instanceof AppendReply reply && reply.applied() != null)
+                || (message instanceof JoinRequest request && request.readmit());
+        boolean three = message instanceof BootstrapAnnouncement
+                || message instanceof ConfirmJoin
+                || (message instanceof JoinRequest request && !request.basis().equals(LogPosition.START))
+                || (message instanceof ForwardingMessage.CommandBatch commands
+                        && commands.items().stream().anyMatch(item -> item.rank() != 0))
+                || message instanceof ForwardingMessage.ClientDisconnected
+                || message instanceof ForwardingMessage.OutstandingCommands
+                || (message instanceof MemberStatusMessage.StatusRequest question && question.detailed())
+                || (message instanceof MemberStatusMessage.StatusReply answer
+                        && !answer.statistics().isEmpty())
+                || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
+        return three ? 3 : two ? 2 : 1;
+    }
+
+    static PeerMessage read(PeerFrameReader in, int version) throws MalformedFrameException {
+        byte type = in.i8();
+        return switch (type) {
+            case JOIN_REQUEST ->
+                new JoinRequest(
+                        member(in),
+                        in.bool(),
+                        version >= 2 && in.bool(),
+                        version >= 3 ? in.position() : LogPosition.START);
+            case CONFIRM_JOIN -> new ConfirmJoin(in.i64(), in.position());
+            case JOIN_REPLY -> new JoinReply(in.i64(), in.bool(), in.text());
+            case INVITATION -> new JoinInvitation(in.text(), in.bool());
+            case BOOTSTRAP_ANNOUNCEMENT ->
+                new BootstrapAnnouncement(in.bool(), in.text(), in.i32(), member(in), in.i64(), texts(in));
+            case STATUS_REQUEST -> new MemberStatusMessage.StatusRequest(in.i64(), version >= 3 && in.bool());
+            case STATUS_REPLY ->
+                new MemberStatusMessage.StatusReply(
+                        in.i64(), in.i64(), in.coded(ROLE, "a role"), version >= 3 ? statistics(in) : Map.of());
+            case OUTDATED -> new OutdatedIncarnation(in.i64(), in.i64(), in.i64(), in.i64());
+            case DIGEST_REPORT ->
+                new DigestMessage.DigestReport(in.i64(), in.i64(), in.i64(), version >= 3 ? in.i64() : 0);
+            case DIGEST_REQUEST -> new DigestMessage.DigestRequest(in.i64(), in.i64());
+            case DIGEST_REPLY ->
+                new DigestMessage.DigestReply(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+            default -> ForwardingCodec.knows(type) ? ForwardingCodec.read(type, in) : consensus(type, in, version);
+        };
+    }
+
+    private static RaftMessage consensus(byte type, PeerFrameReader in, int version) throws MalformedFrameException {
+        boolean known = (type >= PRE_VOTE && type <= READ_INDEX_REPLY)
+                || (type >= SERVE_CHUNK && type <= FETCH_ENTRIES_REPLY && version >= 2);
+        if (!known) {
+            throw new MalformedFrameException("message type " + type + " unknown");
+        }
+        long from = in.i64();
+        long to = in.i64();
+        long term = in.i64();
+        return switch (type) {
+            case PRE_VOTE -> new PreVote(from, to, term, in.position());
+            case PRE_VOTE_REPLY -> new PreVoteReply(from, to, term, in.bool(), in.position());
+            case REQUEST_VOTE -> new RequestVote(from, to, term, in.position(), in.bool());
+            case VOTE_REPLY -> new VoteReply(from, to, term, in.bool());
+            case APPEND -> append(from, to, term, in, version);
+            case APPEND_REPLY ->
+                new AppendReply(
+                        from,
+                        to,
+                        term,
+                        in.i64(),
+                        in.i64(),
+                        in.bool(),
+                        in.i64(),
+                        in.i64(),
+                        in.position(),
+                        in.i64(),
+                        applied(in, version));
+            case INSTALL_SNAPSHOT -> install(from, to, term, in, version);
+            case SERVE_CHUNK ->
+                new ServeChunk(from, to, term, in.i64(), in.i64(), in.i64(), in.position(), in.i64(), in.i64());
+            case CHUNK_UNAVAILABLE -> new ChunkUnavailable(from, to, term, in.i64(), in.i64(), in.bool());
+            case FETCH_ENTRIES -> new FetchEntries(from, to, term, in.position(), in.position());
+            case FETCH_ENTRIES_REPLY -> {
+                LogPosition previous = in.position();
+                yield new FetchEntriesReply(from, to, term, previous, in.position(), entries(previous, in));
+            }
+            case SNAPSHOT_REPLY ->
+                new SnapshotReply(
+                        from, to, term, in.i64(), in.i64(), in.position(), in.i64(), in.bool(), in.i64(), in.i64());
+            case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
+            case RECOVERY_TARGET -> new RecoveryTarget(from, to, term, in.i64(), in.i64());
+            case RECOVERY_QUERY -> new RecoveryQuery(from, to, term, in.i64());
+            case RECOVERY_QUERY_REPLY ->
+                new RecoveryQueryReply(
+                        from, to, term, in.i64(), in.i64(), in.bool(), in.bool(), in.position(), configuration(in));
+            case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, in.i64());
+            case READ_INDEX_REPLY -> new ReadIndexReply(from, to, term, in.i64(), in.i64());
+            default -> throw new MalformedFrameException("message type " + type + " unknown");
+        };
+    }
+
+    static boolean isServed(InstallSnapshot message) {
+        return message.leader() != message.from();
+    }
+
+    /**
+     * Decodes a snapshot chunk. From version 2 on, the leader's store id comes last, if the leader is not the sender.
+     */
+    private static InstallSnapshot install(long from, long to, long term, PeerFrameReader in, int version)
+            throws MalformedFrameException {
+        long stream = in.i64();
+        long round = in.i64();
+        LogPosition position = in.position();
+        long total = in.i64();
+        long offset = in.i64();
+        byte[] bytes = in.bytes();
+        long leader = version < 2 ? from : in.i64();
+        return new InstallSnapshot(from, to, term, leader, stream, round, position, total, offset, bytes);
+    }
+
+    private static @Nullable Applied applied(PeerFrameReader in, int version) throws MalformedFrameException {
+        return version < 2 ? null : new Applied(in.i64(), in.i64());
+    }
+
+    private static Append append(long from, long to, long term, PeerFrameReader in, int version)
+            throws MalformedFrameException {
+        long stream = in.i64();
+        long round = in.i64();
+        LogPosition previous = in.position();
+        long commit = in.i64();
+        List<LogEntry> entries = entries(previous, in);
+        return new Append(from, to, term, stream, round, previous, entries, commit, applied(in, version));
+    }
+
+    private static List<LogEntry> entries(LogPosition previous, PeerFrameReader in) throws MalformedFrameException {
+        int count = in.i32();
+        if (count < 0 || count > in.remaining() / ENTRY_HEADER || previous.index() > Long.MAX_VALUE - count) {
+            throw new MalformedFrameException("nonsense: " + count + " entries after index " + previous.index() + " in "
+                    + in.remaining() + " bytes");
+        }
+        List<LogEntry> entries = new ArrayList<>(count);
+        for (int i = 1; i <= count; i++) {
+            entries.add(new LogEntry(previous.index() + i, in.i64(), in.bytes()));
+        }
+        return entries;
+    }
+
+    private static Map<String, Long> statistics(PeerFrameReader in) throws MalformedFrameException {
+        int count = in.i32();
+        if (count < 0 || count > in.remaining() / STATISTIC_BYTES) {
+            throw new MalformedFrameException(
+                    "cut off: " + count + " figures announced, " + in.remaining() + " bytes left");
+        }
+        Map<String, Long> statistics = new HashMap<>();
+        for (int i = 0; i < count; i++) {
+            statistics.put(in.text(), in.i64());
+        }
+        return statistics;
+    }
+
+    private static Configuration configuration(PeerFrameReader in) throws MalformedFrameException {
+        long index = in.i64();
+        byte[] payload = in.bytes();
+        try {
+            return LogEntryCodec.configuration(index, payload);
+        } catch (RuntimeException e) {
+            throw new MalformedFrameException("nonsense: a configuration that can't be read: " + e.getMessage());
+        }
+    }
+
+    private static List<String> texts(PeerFrameReader in) throws MalformedFrameException {
+        int count = in.u16();
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            texts.add(in.text());
+        }
+        return texts;
+    }
+
+    private static Member member(PeerFrameReader in) throws MalformedFrameException {
+        long storeId = in.i64();
+        String nodeId = in.text();
+        String address = in.text();
+        VotingStatus voting = in.coded(EnumCodes.VOTING, "a member's part");
+        SupportedVersions versions = new SupportedVersions(in.i32(), in.i32(), in.i32(), in.i32());
+        if (storeId == 0 || nodeId.isEmpty() || address.isEmpty()) {
+            throw new MalformedFrameException("nonsense: a member without a store id, a node id or an address");
+        }
+        return new Member(storeId, nodeId, address, voting, versions);
+    }
+}

@@ -1,0 +1,404 @@
+package dev.huck.raft.core.replica.wire;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.EnumCodes;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.BootstrapAnnouncement;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
+import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
+import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
+import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
+import dev.huck.raft.core.model.message.MemberStatusMessage;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.RaftMessage.Append;
+import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
+import dev.huck.raft.core.model.message.RaftMessage.Applied;
+import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntries;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntriesReply;
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.model.message.RaftMessage.PreVote;
+import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryQuery;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryQueryReply;
+import dev.huck.raft.core.model.message.RaftMessage.RecoveryTarget;
+import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
+import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
+import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes messages as {@link PeerMessageDecoder} reads them: a byte for the type, then the fields in the order of the record. */
+final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handler, DigestMessage.Handler {
+    private final PeerFrameWriter out;
+
+    PeerMessageEncoder(PeerFrameWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public void on(RaftMessage message) {
+        message.handle((RaftMessage.Handler) this);
+    }
+
+    // ---- consensus
+
+    @Override
+    public void on(PreVote m) {
+        writeHeader(PeerMessageDecoder.PRE_VOTE, m);
+        out.position(m.last());
+    }
+
+    @Override
+    public void on(PreVoteReply m) {
+        writeHeader(PeerMessageDecoder.PRE_VOTE_REPLY, m);
+        out.bool(m.granted());
+        out.position(m.committed());
+    }
+
+    @Override
+    public void on(RequestVote m) {
+        writeHeader(PeerMessageDecoder.REQUEST_VOTE, m);
+        out.position(m.last());
+        out.bool(m.transfer());
+    }
+
+    @Override
+    public void on(VoteReply m) {
+        writeHeader(PeerMessageDecoder.VOTE_REPLY, m);
+        out.bool(m.granted());
+    }
+
+    @Override
+    public void on(Append m) {
+        writeHeader(PeerMessageDecoder.APPEND, m);
+        out.i64(m.stream());
+        out.i64(m.round());
+        out.position(m.previous());
+        out.i64(m.commit());
+        entries(m.previous(), m.entries());
+        applied(m.applied());
+    }
+
+    @Override
+    public void on(AppendReply m) {
+        writeHeader(PeerMessageDecoder.APPEND_REPLY, m);
+        out.i64(m.stream());
+        out.i64(m.round());
+        out.bool(m.accepted());
+        out.i64(m.match());
+        out.i64(m.synced());
+        out.position(m.hint());
+        out.i64(m.nonce());
+        applied(m.applied());
+    }
+
+    @Override
+    public void on(InstallSnapshot m) {
+        writeHeader(PeerMessageDecoder.INSTALL_SNAPSHOT, m);
+        out.i64(m.stream());
+        out.i64(m.round());
+        out.position(m.position());
+        out.i64(m.total());
+        out.i64(m.offset());
+        out.bytes(m.bytes());
+        if (PeerMessageDecoder.isServed(m)) {
+            out.i64(m.leader());
+        }
+    }
+
+    @Override
+    public void on(SnapshotReply m) {
+        writeHeader(PeerMessageDecoder.SNAPSHOT_REPLY, m);
+        out.i64(m.stream());
+        out.i64(m.round());
+        out.position(m.position());
+        out.i64(m.next());
+        out.bool(m.done());
+        out.i64(m.match());
+        out.i64(m.nonce());
+    }
+
+    @Override
+    public void on(ServeChunk m) {
+        writeHeader(PeerMessageDecoder.SERVE_CHUNK, m);
+        out.i64(m.peer());
+        out.i64(m.stream());
+        out.i64(m.round());
+        out.position(m.position());
+        out.i64(m.offset());
+        out.i64(m.base());
+    }
+
+    @Override
+    public void on(ChunkUnavailable m) {
+        writeHeader(PeerMessageDecoder.CHUNK_UNAVAILABLE, m);
+        out.i64(m.peer());
+        out.i64(m.stream());
+        out.bool(m.reading());
+    }
+
+    @Override
+    public void on(TimeoutNow m) {
+        writeHeader(PeerMessageDecoder.TIMEOUT_NOW, m);
+    }
+
+    @Override
+    public void on(RecoveryTarget m) {
+        writeHeader(PeerMessageDecoder.RECOVERY_TARGET, m);
+        out.i64(m.nonce());
+        out.i64(m.index());
+    }
+
+    @Override
+    public void on(RecoveryQuery m) {
+        writeHeader(PeerMessageDecoder.RECOVERY_QUERY, m);
+        out.i64(m.nonce());
+    }
+
+    @Override
+    public void on(RecoveryQueryReply m) {
+        writeHeader(PeerMessageDecoder.RECOVERY_QUERY_REPLY, m);
+        out.i64(m.nonce());
+        out.i64(m.run());
+        out.bool(m.recovering());
+        out.bool(m.hearsLeader());
+        out.position(m.last());
+        out.i64(m.configuration().index());
+        out.bytes(LogEntryCodec.configuration(0, m.configuration()));
+    }
+
+    @Override
+    public void on(FetchEntries m) {
+        writeHeader(PeerMessageDecoder.FETCH_ENTRIES, m);
+        out.position(m.previous());
+        out.position(m.known());
+    }
+
+    @Override
+    public void on(FetchEntriesReply m) {
+        writeHeader(PeerMessageDecoder.FETCH_ENTRIES_REPLY, m);
+        out.position(m.previous());
+        out.position(m.holds());
+        entries(m.previous(), m.entries());
+    }
+
+    @Override
+    public void on(ReadIndexRequest m) {
+        writeHeader(PeerMessageDecoder.READ_INDEX_REQUEST, m);
+        out.i64(m.token());
+    }
+
+    @Override
+    public void on(ReadIndexReply m) {
+        writeHeader(PeerMessageDecoder.READ_INDEX_REPLY, m);
+        out.i64(m.token());
+        out.i64(m.index());
+    }
+
+    private void writeHeader(byte type, RaftMessage message) {
+        out.i8(type);
+        out.i64(message.from());
+        out.i64(message.to());
+        out.i64(message.term());
+    }
+
+    /** Entries are sent without their indexes: they follow {@code previous}, so they can't be out of order. */
+    private void entries(LogPosition previous, List<LogEntry> entries) {
+        out.i32(entries.size());
+        long index = previous.index();
+        for (LogEntry entry : entries) {
+            index++;
+            if (entry.index() != index) {
+                throw new IllegalArgumentException("entry " + entry.index() + " where " + index + " belongs");
+            }
+            out.i64(entry.term());
+            out.bytes(entry.payload());
+        }
+    }
+
+    /** Writes the applied index, which comes after all fields of protocol version 1. */
+    private void applied(@Nullable Applied applied) {
+        if (applied != null) {
+            out.i64(applied.index());
+            out.i64(applied.digest());
+        }
+    }
+
+    // ---- joining and member status
+
+    @Override
+    public void on(JoinRequest m) {
+        out.i8(PeerMessageDecoder.JOIN_REQUEST);
+        member(m.member());
+        out.bool(m.forwarded());
+        boolean isConfirmed = !m.basis().equals(LogPosition.START);
+        if (m.readmit() || isConfirmed) {
+            out.bool(m.readmit());
+        }
+        if (isConfirmed) {
+            out.position(m.basis());
+        }
+    }
+
+    @Override
+    public void on(ConfirmJoin m) {
+        out.i8(PeerMessageDecoder.CONFIRM_JOIN);
+        out.i64(m.storeId());
+        out.position(m.basis());
+    }
+
+    @Override
+    public void on(JoinReply m) {
+        out.i8(PeerMessageDecoder.JOIN_REPLY);
+        out.i64(m.storeId());
+        out.bool(m.accepted());
+        out.text(m.message());
+    }
+
+    @Override
+    public void on(JoinInvitation m) {
+        out.i8(PeerMessageDecoder.INVITATION);
+        out.text(m.leaderAddress());
+        out.bool(m.learner());
+    }
+
+    @Override
+    public void on(OutdatedIncarnation m) {
+        out.i8(PeerMessageDecoder.OUTDATED);
+        out.i64(m.storeId());
+        out.i64(m.number());
+        out.i64(m.run());
+        out.i64(m.newest());
+    }
+
+    @Override
+    public void on(BootstrapAnnouncement m) {
+        out.i8(PeerMessageDecoder.BOOTSTRAP_ANNOUNCEMENT);
+        out.bool(m.asks());
+        out.text(m.name());
+        out.i32(m.expect());
+        member(m.member());
+        out.i64(m.promisedTo());
+        out.i16(m.known().size());
+        m.known().forEach(out::text);
+    }
+
+    @Override
+    public void on(MemberStatusMessage.StatusRequest m) {
+        out.i8(PeerMessageDecoder.STATUS_REQUEST);
+        out.i64(m.call());
+        if (m.detailed()) {
+            out.bool(true);
+        }
+    }
+
+    @Override
+    public void on(MemberStatusMessage.StatusReply m) {
+        out.i8(PeerMessageDecoder.STATUS_REPLY);
+        out.i64(m.call());
+        out.i64(m.storeId());
+        out.i8(PeerMessageDecoder.ROLE.of(m.role()));
+        if (!m.statistics().isEmpty()) {
+            out.i32(m.statistics().size());
+            m.statistics().forEach((name, value) -> {
+                out.text(name);
+                out.i64(value);
+            });
+        }
+    }
+
+    private void member(Member member) {
+        out.i64(member.storeId());
+        out.text(member.nodeId());
+        out.text(member.address());
+        out.i8(EnumCodes.VOTING.of(member.votingStatus()));
+        out.i32(member.versions().protocolMin());
+        out.i32(member.versions().protocolMax());
+        out.i32(member.versions().machineMin());
+        out.i32(member.versions().machineMax());
+    }
+
+    // ---- digests
+
+    @Override
+    public void on(DigestMessage message) {
+        message.handle((DigestMessage.Handler) this);
+    }
+
+    @Override
+    public void on(DigestMessage.DigestReport m) {
+        out.i8(PeerMessageDecoder.DIGEST_REPORT);
+        out.i64(m.storeId());
+        out.i64(m.index());
+        out.i64(m.digest());
+        if (m.wallNanos() != 0) {
+            out.i64(m.wallNanos());
+        }
+    }
+
+    @Override
+    public void on(DigestMessage.DigestRequest m) {
+        out.i8(PeerMessageDecoder.DIGEST_REQUEST);
+        out.i64(m.call());
+        out.i64(m.index());
+    }
+
+    @Override
+    public void on(DigestMessage.DigestReply m) {
+        out.i8(PeerMessageDecoder.DIGEST_REPLY);
+        out.i64(m.call());
+        out.i64(m.storeId());
+        out.i64(m.index());
+        out.i64(m.oldest());
+        out.i64(m.newest());
+        out.i64(m.digest());
+    }
+
+    // ---- forwarded commands
+
+    @Override
+    public void on(ForwardingMessage.OpenLink m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.LinkOpened m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.CommandBatch m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.ReplyBatch m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.LinkClosed m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.ClientDisconnected m) {
+        ForwardingCodec.write(out, m);
+    }
+
+    @Override
+    public void on(ForwardingMessage.OutstandingCommands m) {
+        ForwardingCodec.write(out, m);
+    }
+}

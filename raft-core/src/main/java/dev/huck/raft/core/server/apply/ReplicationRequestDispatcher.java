@@ -1,0 +1,360 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Redirect;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.blocking.BlockedClients;
+import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
+import dev.huck.raft.core.server.machine.HashSlot;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits operations that need the log or the leader to the replicator, in the order of their connection. It also
+ * requeues operations that no leader has accepted, and fails operations. State machine thread only.
+ */
+final class ReplicationRequestDispatcher implements ForwardedWriteTracker.OutcomeHandler {
+    /** The prefix of the error that redirects a client; the leader's address follows. */
+    private static final String TRY = "TRY ";
+
+    private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
+
+    private final ConnectionsAwaitingProcessing pending;
+    private final BlockedClients blockedClients;
+    private final NodeMetrics metrics;
+    private final ReplicatedState state;
+    private final Replicator replicator;
+    private final Consumer<Runnable> inbox;
+    private final NodeEnvironment environment;
+    private final EventThread timers;
+    private final Redirect redirect;
+    private final boolean followerReads;
+    private final long leaderWaitNanos;
+    private final long requestTimeout;
+    private final ForwardedWriteTracker forwarded;
+
+    /**
+     * Creates a dispatcher with no pending operations.
+     *
+     * @param replicator receives the operations
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param timers the state machine thread, for scheduling timeouts
+     * @param options provide the redirect mode and the timeouts
+     * @param store this node's store id
+     */
+    ReplicationRequestDispatcher(
+            ConnectionsAwaitingProcessing pending,
+            BlockedClients blockedClients,
+            NodeMetrics metrics,
+            ReplicatedState state,
+            Replicator replicator,
+            Consumer<Runnable> inbox,
+            NodeEnvironment environment,
+            EventThread timers,
+            Options options,
+            long store) {
+        this.pending = pending;
+        this.blockedClients = blockedClients;
+        this.metrics = metrics;
+        this.state = state;
+        this.replicator = replicator;
+        this.inbox = inbox;
+        this.environment = environment;
+        this.timers = timers;
+        this.redirect = options.redirect();
+        this.followerReads = options.followerReads();
+        this.leaderWaitNanos = options.leaderPatience().toNanos();
+        this.requestTimeout = options.requestTimeout().toNanos();
+        this.forwarded = new ForwardedWriteTracker(state, environment, store, requestTimeout);
+    }
+
+    /** Appends operations to the connection's undispatched operations, and dispatches as many as possible. */
+    void dispatch(ReplyQueue replies, List<QueuedClientCommand> operations) {
+        long now = environment.nanoTime();
+        for (QueuedClientCommand operation : operations) {
+            operation.startedAt = operation.kind == OperationType.WRITE ? now : operation.startedAt;
+            operation.hasStartTime = true;
+        }
+        replies.undispatched.addAll(operations);
+        dispatch(replies);
+    }
+
+    /**
+     * Dispatches a connection's undispatched operations, as far as their order allows. A forwarded write comes back
+     * through the log without its connection, so the connection's earlier reads could see its effect. Such a write is
+     * therefore sent only after these reads are answered or forwarded too. Nothing is sent while an earlier command may
+     * block or is being prepared.
+     */
+    void dispatch(ReplyQueue replies) {
+        List<QueuedClientCommand> submitted = new ArrayList<>();
+        int before = replies.undispatched.size();
+        long now = environment.nanoTime();
+        while (!replies.undispatched.isEmpty() && !replies.isHeldBack()) {
+            QueuedClientCommand next = replies.undispatched.getFirst();
+            if (next.holdsBackLater && next.state == OperationState.WAITING && !next.isSent && replies.isClosed()) {
+                fail(next, STOPPING); // The client is gone, so nobody would receive the element that the command pops.
+            }
+            if (next.state == OperationState.WAITING && next.kind != OperationType.LOCAL && !next.isSent) {
+                if (waitsForLeader(next)) {
+                    pending.defer(replies);
+                    break;
+                }
+                boolean read = next.kind == OperationType.READ;
+                boolean forward = replies.isForwardedBy(replicator) && !(read && isServedLocally(next));
+                if (forward && next.readsBefore > replies.isolatedReads) {
+                    break;
+                }
+                next.isOverdue = now - next.startedAt >= leaderWaitNanos;
+                next.requeuedBefore = replies.requeuedCount;
+                next.isSent = true;
+                next.forward = forward;
+                next.outgoing = forward ? next.command : null;
+                if (forward) {
+                    forwarded.track(next);
+                } else if (next.holdsBackLater) {
+                    forwarded.assignOrigin(
+                            next); // The command may be committed after it has timed out, and then pop an element.
+                }
+                if (forward && read) {
+                    next.isIsolated = true;
+                    replies.isolatedReads++;
+                }
+                submitted.add(next);
+            }
+            replies.undispatched.removeFirst();
+            replies.holdBack(next);
+        }
+        if (!submitted.isEmpty()) {
+            replicator.submit(submitted);
+        }
+        replies.removeUndispatched(before - replies.undispatched.size());
+    }
+
+    /**
+     * Whether a follower serves a read itself, using the leader's read index, instead of forwarding the read. A
+     * returned read is always served locally, because later writes of its connection may already be in the log and only
+     * this node knows their order. A read that depends on the caller's identity is served locally too.
+     */
+    private boolean isServedLocally(QueuedClientCommand read) {
+        return followerReads || read.consistency == Consistency.HIGH || read.wasReturned || read.dependsOnCaller;
+    }
+
+    private boolean waitsForLeader(QueuedClientCommand next) {
+        return next.replies.waitsForLeaders() && environment.nanoTime() - next.startedAt < replicator.leaderWaitNanos();
+    }
+
+    /**
+     * Requeues operations that no leader has accepted. They are dispatched again, in the order of their connection,
+     * once a leader is known.
+     */
+    @Override
+    public void requeue(List<QueuedClientCommand> returned) {
+        long now = environment.nanoTime();
+        Map<ReplyQueue, Set<QueuedClientCommand>> again = new LinkedHashMap<>();
+        for (QueuedClientCommand operation : returned) {
+            ReplyQueue replies = operation.replies;
+            replies.requeuedCount++;
+            replies.release(operation);
+            operation.wasReturned = true;
+            operation.isSent = false;
+            operation.forward &=
+                    operation.isDecided(); // Earlier operations must still see that this operation was executed by the
+            // leader.
+            operation.outgoing = null;
+            forwarded.untrack(operation);
+            operation.origin = null;
+            if (operation.isReleased) {
+                blockedClients.resetForResubmission(operation);
+                operation.hasStartTime =
+                        false; // The command may have been blocked for hours, which must not count as waiting for a
+                // leader.
+            }
+            if (operation.kind == OperationType.WRITE && !operation.hasStartTime) {
+                operation.hasStartTime = true;
+                operation.startedAt = now;
+            }
+            if (operation.isIsolated && operation.state == OperationState.WAITING) {
+                operation.isIsolated = false;
+                replies.isolatedReads--;
+            }
+            again.computeIfAbsent(replies, none -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                    .add(operation);
+        }
+        again.forEach((replies, operations) -> {
+            // The operation that holds back later operations must not hold back the returned operations, which may
+            // precede it. So it is put back into the undispatched queue.
+            QueuedClientCommand holder = replies.takeHolder();
+            if (holder != null) {
+                replies.undispatched.addFirst(holder);
+            }
+            int known = operations.size() + replies.undispatched.size();
+            operations.addAll(replies.undispatched);
+            replies.removeUndispatched(known - operations.size());
+            replies.undispatched.clear();
+            for (QueuedClientCommand each = replies.queue.head();
+                    each != null && !operations.isEmpty();
+                    each = each.next) {
+                if (operations.remove(each)) {
+                    replies.undispatched.add(each);
+                }
+            }
+            replies.removeUndispatched(operations.size()); // The remaining operations were answered meanwhile.
+            pending.touch(replies);
+        });
+    }
+
+    /**
+     * Handles a blocked write that a leader change has cancelled without effect. If possible the write is sent to the
+     * next leader, because clients of a standalone Redis expect no error here, and job-queue workers exit on an error.
+     *
+     * @param isReturned false if the Raft event loop still holds the write and will return it
+     */
+    void onBlockedWriteReleased(QueuedClientCommand write, boolean isReturned) {
+        if (redirect != Redirect.FORWARD || !write.replies.waitsForLeaders()) {
+            fail(write, BlockedClients.RELEASED);
+            return;
+        }
+        write.isReleased = true;
+        if (isReturned) {
+            write.willReturn();
+            requeue(List.of(write));
+        }
+    }
+
+    /**
+     * Fails an operation that the engine has not executed. A redirect to the leader is translated into the form that
+     * {@code --redirect} selects.
+     */
+    void reject(QueuedClientCommand operation, String error) {
+        fail(
+                operation,
+                error.startsWith(TRY) ? redirectError(operation.command, error.substring(TRY.length())) : error);
+    }
+
+    private String redirectError(@Nullable Command command, String leader) {
+        return switch (redirect) {
+            case MOVED -> "MOVED " + slot(command) + " " + leader;
+            case SENTINEL -> "READONLY You can't write against a read only replica.";
+            case FORWARD, TRY -> TRY + leader;
+        };
+    }
+
+    /** Returns the Redis Cluster hash slot of a command's first key; 0 if the command has no key. */
+    private int slot(@Nullable Command sent) {
+        if (sent == null) {
+            return 0;
+        }
+        Command command = SessionTag.isTagged(sent) ? SessionTag.carried(sent) : sent;
+        CommandTable table = state.machine().commands();
+        if (table.specs().isEmpty()) {
+            return command.count() == 0
+                    ? 0
+                    : HashSlot.of(command.bytes(0)); // Most commands have their key as the first argument.
+        }
+        CommandSpec spec = table.spec(command);
+        int[] places = spec == null || spec.keySpecs().isEmpty()
+                ? new int[0]
+                : spec.keySpecs().get(0).places(command);
+        return places.length == 0 ? 0 : HashSlot.of(command.bytes(places[0]));
+    }
+
+    /**
+     * Fails a connection's undispatched operations. Commands sent after a blocking command are not executed if the
+     * client disconnects.
+     */
+    void failUndispatched(ReplyQueue replies) {
+        replies.undispatched.stream().filter(each -> !each.isSent).toList().forEach(each -> fail(each, STOPPING));
+    }
+
+    // ---- the outcome of forwarded writes
+
+    /**
+     * Tracks forwarded operations that the leader of an earlier term never answered, until the log shows their outcome.
+     */
+    void resolveFromLog(List<QueuedClientCommand> operations, long term) {
+        forwarded.addUnanswered(operations, term);
+        timers.schedule(requestTimeout, () -> inbox.accept(() -> {})); // The end of that batch checks the timeout.
+    }
+
+    /**
+     * Returns the forwarded write of this node's client that corresponds to a command in the log; null if there is no
+     * such write.
+     */
+    @Nullable
+    QueuedClientCommand findForwarded(EntryCommandReader call) {
+        return forwarded.find(call.origin());
+    }
+
+    /** Stops tracking an operation that has been answered. */
+    void untrack(QueuedClientCommand operation) {
+        forwarded.untrack(operation);
+    }
+
+    /** Records that the state machine was replaced, so that this node may not have seen all writes in the log. */
+    void recordLogGap() {
+        forwarded.recordGap();
+    }
+
+    /** Handles a configuration change: a leader of an older version may log writes without their origins. */
+    void onConfigurationApplied() {
+        if (!state.allSupportBlocking()) {
+            forwarded.recordGap();
+        }
+    }
+
+    /**
+     * Resolves the forwarded writes without a reply whose outcome the log has revealed or whose timeout has expired.
+     */
+    void resolveUnanswered() {
+        if (forwarded.hasUnanswered()) {
+            forwarded.resolve(this);
+        }
+    }
+
+    /** Sets an error as an operation's reply, unless the operation already has a reply. */
+    @Override
+    public void fail(QueuedClientCommand operation, String error) {
+        if (operation.state == OperationState.WAITING || operation.state == OperationState.READY) {
+            blockedClients.onFailed(operation);
+            untrack(operation);
+            operation.state = OperationState.FAILED;
+            operation.error = error;
+            if (operation.kind == OperationType.WRITE && error.startsWith("CLUSTERDOWN")) {
+                metrics.add("writes_failed", 1);
+            }
+            if (operation.kind == OperationType.WRITE && error.startsWith("UNKNOWN")) {
+                metrics.add("writes_failed", 1);
+                blockedClients.markOrphaned(operation);
+                operation.outcomeUnknown = true;
+                operation.replies.unknownWrites++;
+            }
+            pending.touch(operation.replies);
+        }
+    }
+
+    /** Fails the forwarded operations with an open outcome, because the node is stopping. */
+    void stop() {
+        forwarded.stop(this);
+    }
+}

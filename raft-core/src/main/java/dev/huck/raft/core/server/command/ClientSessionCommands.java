@@ -1,0 +1,37 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.server.connection.ClientHandler;
+
+/** {@code RAFT SESSION}: lets any client retry a command while the command takes effect only once. */
+final class ClientSessionCommands {
+    private ClientSessionCommands() {}
+
+    static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.container("raft|session", "Makes commands that a client repeats take effect only once.");
+        table.add(
+                CommandSpec.of("raft|session|open", Arity.arity(2)).help("Opens a session; returns its id."),
+                ClientHandler::write);
+        table.add(
+                CommandSpec.of("raft|session|do", Arity.atLeast(6))
+                        .check(SessionTag::parse)
+                        .help(
+                                "Executes a write once, however often and to whichever node it is sent with this"
+                                        + " number. Numbers start at 1 and have no gaps; replies to numbers below"
+                                        + " first-unanswered are dropped. Reads are just answered.",
+                                "id",
+                                "number",
+                                "first-unanswered",
+                                "command",
+                                "[argument ...]"),
+                ClientHandler::submitInSession);
+        table.add(
+                CommandSpec.of("raft|session|close", Arity.arity(3))
+                        .check(command -> command.integer(2))
+                        .help("Closes a session; returns 1 if it existed.", "id"),
+                ClientHandler::write);
+    }
+}

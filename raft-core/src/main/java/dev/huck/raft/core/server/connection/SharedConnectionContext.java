@@ -1,0 +1,47 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import java.util.function.LongSupplier;
+
+/**
+ * The objects that all connections of a node share.
+ *
+ * @param replicator receives the commands that need the log or the leader
+ * @param commands the commands that the node answers itself
+ * @param current provides the current state machine instance, which routes all other commands
+ * @param authenticator authenticates clients
+ * @param pubSub this node's subscribers and {@code MONITOR} clients
+ * @param connections the registry of connected clients
+ * @param preparer the threads that prepare commands
+ * @param budget limits the memory of clients' commands and replies
+ * @param metrics the node's metrics
+ * @param counters the statistics about clients that {@code INFO} reports
+ * @param clock returns monotonic time in nanoseconds
+ * @param wallClock returns nanoseconds since the epoch
+ */
+public record SharedConnectionContext(
+        Replicator replicator,
+        BuiltInCommandTable commands,
+        CurrentStateMachineHolder current,
+        Authenticator authenticator,
+        PubSubService pubSub,
+        ConnectionRegistry connections,
+        CommandPreparer preparer,
+        ClientMemoryBudget budget,
+        NodeMetrics metrics,
+        ClientCounters counters,
+        LongSupplier clock,
+        LongSupplier wallClock) {
+
+    /** Returns the current state machine instance. Thread-safe. */
+    public Machine machine() {
+        return current.machine();
+    }
+}

@@ -1,0 +1,285 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.server.acl.AclRuleException;
+import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.session.SessionTable;
+import dev.huck.raft.core.server.session.SessionTable.ExecuteCommand;
+import dev.huck.raft.core.server.session.SessionTable.RejectCommand;
+import dev.huck.raft.core.server.session.SessionTable.RepeatReply;
+import dev.huck.raft.core.server.session.SessionTable.SessionVerdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages, ACL changes,
+ * and the cancellation of blocked commands. A duplicate session command is detected here, at apply time, because the
+ * node that proposed the retry may not know about the original. State machine thread only.
+ */
+public final class InternalLogCommands {
+    /** The name of the state machine's write command that carries a {@code CONFIG SET} of one of its settings. */
+    public static final String CONFIG_SET = "config-set";
+
+    /**
+     * The command that advances replicated time, so that the state machine runs its due timers and blocked commands
+     * time out.
+     */
+    public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
+
+    private final WriteExecutor executor;
+    private final ToIntFunction<PublishedMessage> subscribers;
+    private final ReplyCodec recorded = new ReplyCodec();
+    private final ExactlyOneReplyGuard recording = new ExactlyOneReplyGuard(this::recordInternalError);
+
+    /**
+     * Creates the executor of internal commands.
+     *
+     * @param executor runs the state machine's commands that are wrapped in a session
+     * @param subscribers counts this node's subscribers that will receive a message
+     */
+    public InternalLogCommands(WriteExecutor executor, ToIntFunction<PublishedMessage> subscribers) {
+        this.executor = executor;
+        this.subscribers = subscribers;
+    }
+
+    /** Returns the internal command that cancels a blocked command whose client has disconnected. */
+    public static Command cancel(CommandPosition blocked) {
+        return Command.of(SessionTag.ENGINE, "cancel", blocked.index(), blocked.ordinal());
+    }
+
+    /**
+     * Returns the internal command for {@code CLIENT UNBLOCK}, which ends a blocked command and answers its client.
+     *
+     * @param blocked the blocked command
+     * @param withError true to answer with an error; false to answer as if the command had timed out
+     */
+    public static Command unblock(CommandPosition blocked, boolean withError) {
+        return Command.of(
+                SessionTag.ENGINE, "unblock", blocked.index(), blocked.ordinal(), withError ? "error" : "timeout");
+    }
+
+    /** Whether an internal command was built by {@link #unblock}, on any node. */
+    public static boolean isUnblock(Command command) {
+        return command.count() == 4 && command.is(0, "unblock");
+    }
+
+    /** Returns the id of the blocked command that a cancel or unblock command refers to. */
+    public static CommandPosition targetOf(Command command) {
+        return new CommandPosition(command.integer(1), (int) command.integer(2));
+    }
+
+    /**
+     * Returns the internal command that publishes a message to a channel's subscribers on all nodes.
+     *
+     * @param sharded whether the channel is a Redis Cluster shard channel
+     */
+    public static Command publish(byte[] channel, byte[] message, boolean sharded) {
+        return Command.of(SessionTag.ENGINE, sharded ? "spublish" : "publish", channel, message);
+    }
+
+    /** Whether a command was built by {@link #publish}, on any node. */
+    public static boolean isPublish(Command command) {
+        return command.count() == 3
+                && command.name().equals(SessionTag.ENGINE)
+                && (command.is(0, "publish") || command.is(0, "spublish"));
+    }
+
+    /**
+     * Returns the internal command that creates or changes an ACL user.
+     *
+     * @param name the user's name
+     * @param base the initial rules, used if the user does not exist yet
+     * @param rules the rules to apply, which contain no clear-text passwords
+     */
+    public static Command setUser(String name, List<String> base, List<String> rules) {
+        return users("set", Stream.of(List.of(name, String.join(" ", base)), rules));
+    }
+
+    /** Returns the internal command that deletes ACL users. */
+    public static Command deleteUsers(List<String> names) {
+        return users("delete", Stream.of(names));
+    }
+
+    /** Returns the internal command that replaces all ACL users with the users in the given table. */
+    public static Command loadUsers(AclUserTable table) {
+        return users("load", Stream.of(table.lines()));
+    }
+
+    private static Command users(String what, Stream<List<String>> words) {
+        return Command.of(
+                SessionTag.ENGINE,
+                Stream.concat(
+                                Stream.of("users", what),
+                                words.flatMap(List::stream).map(Latin1Strings::bytes))
+                        .toArray());
+    }
+
+    /** Whether a command is an internal command that changes ACL users. */
+    public static boolean isUserChange(Command command) {
+        return command.name().equals(SessionTag.ENGINE) && command.count() > 1 && command.is(0, "users");
+    }
+
+    /** Whether an internal command is {@link #TICK}. */
+    public static boolean isTick(Command command) {
+        return command.count() == 1 && command.is(0, "tick");
+    }
+
+    /**
+     * Runs an internal command or a session command, and writes its reply.
+     *
+     * @param call the reader, positioned at the command
+     * @param state the state machine and the session table
+     * @param context the context, positioned at the command
+     * @param reply the reply writer, already begun; it may have no client
+     * @throws StateMachineFault if the state machine has failed and its state can't be trusted
+     */
+    public void run(
+            EntryCommandReader call, ReplicatedState state, AppliedWriteContext context, ExactlyOneReplyGuard reply)
+            throws StateMachineFault {
+        SessionTag tag = call.tag();
+        SessionLimits bounds = state.configuration().settings().sessions();
+        if (tag != null) {
+            runInSession(tag, call.command(), state, bounds, context, reply);
+            return;
+        }
+        reply.hashAlikeInBothStyles();
+        Command command = call.command();
+        try {
+            if (isTick(command)) {
+                reply.integer(executor.tick(state.machine(), context) ? 1 : 0);
+            } else if (command.count() == 3 && command.is(0, "cancel")) {
+                reply.integer(state.blockedCommands().remove(targetOf(command)) ? 1 : 0);
+            } else if (isUnblock(command)) {
+                reply.integer(
+                        state.blockedCommands().contains(targetOf(command))
+                                ? 1
+                                : 0); // The blocked client is answered right after this command.
+            } else if (isPublish(command)) {
+                PublishedMessage message =
+                        new PublishedMessage(command.bytes(1), command.bytes(2), command.is(0, "spublish"));
+                context.publish(message);
+                reply.nodeLocalInteger(subscribers.applyAsInt(message));
+            } else if (isUserChange(command)) {
+                users(command, state, reply);
+            } else {
+                openOrCloseSession(command, state.sessions(), bounds, context.nanos(), reply);
+            }
+        } catch (CommandException e) {
+            reply.error(ApplicationErrors.message(e));
+        }
+    }
+
+    private static void users(Command command, ReplicatedState state, Reply reply) {
+        List<String> words = new ArrayList<>();
+        for (int i = 2; i < command.count(); i++) {
+            words.add(Latin1Strings.of(command.bytes(i)));
+        }
+        AclUserTable before = state.users();
+        try {
+            if (command.is(1, "set") && words.size() > 1) {
+                List<String> base = List.of(words.get(1).split(" "));
+                state.users(before.set(words.get(0), base, words.subList(2, words.size())));
+                reply.ok();
+            } else if (command.is(1, "delete")) {
+                state.users(before.delete(words));
+                reply.integer(before.users().size() - state.users().users().size());
+            } else if (command.is(1, "load")) {
+                state.users(AclUserTable.of(words));
+                reply.ok();
+            } else {
+                throw unknown();
+            }
+        } catch (AclRuleException e) {
+            reply.error("ERR " + e.getMessage());
+        }
+    }
+
+    private void runInSession(
+            SessionTag tag,
+            Command command,
+            ReplicatedState state,
+            SessionLimits bounds,
+            AppliedWriteContext context,
+            ExactlyOneReplyGuard reply)
+            throws StateMachineFault {
+        SessionVerdict verdict = state.sessions().admit(tag, context.nanos(), bounds);
+        if (verdict instanceof ExecuteCommand) {
+            // A reply longer than replyBytes is not stored in the session, so only the client's node needs it in full.
+            recorded.limit(reply.hasReceiver() ? Long.MAX_VALUE : 0, bounds.replyBytes());
+            byte[] bytes = record(command, state, context);
+            state.sessions().storeReply(tag, recorded.isLastReplaced() ? null : bytes, bounds);
+            reply.setResult(recording);
+            ReplyCodec.replay(bytes, reply);
+        } else if (verdict instanceof RepeatReply repeat) {
+            reply.hashAlikeInBothStyles();
+            ReplyCodec.replay(repeat.reply(), reply);
+        } else if (verdict instanceof RejectCommand refuse) {
+            reply.refuse(refuse.error());
+        } else {
+            throw new AssertionError(verdict);
+        }
+    }
+
+    /**
+     * Runs a session command and returns its encoded reply. Every node builds the reply, without using the routing
+     * pass, because a retry may reach any node.
+     */
+    private byte[] record(Command command, ReplicatedState state, AppliedWriteContext context)
+            throws StateMachineFault {
+        recorded.rewind(0);
+        recording.begin(recorded);
+        try {
+            executor.run(state.machine(), command, context, null, recording);
+        } catch (StateMachineFault e) {
+            recording.abandon();
+            throw e;
+        }
+        recording.end(command);
+        return recorded.take().get(0);
+    }
+
+    /**
+     * Stores an error reply when the state machine has written an invalid reply, which happens on every node alike.
+     * Every retry must get a reply, and the same reply.
+     */
+    private void recordInternalError() {
+        recorded.rewind(0);
+        recorded.error("ERR internal error in the reply (see the log of the node)");
+    }
+
+    private static void openOrCloseSession(
+            Command command, SessionTable sessions, SessionLimits bounds, long now, Reply reply) {
+        if (isOpen(command)) {
+            reply.integer(sessions.open(now, bounds));
+        } else if (isClose(command)) {
+            reply.integer(sessions.close(command.integer(2), now, bounds) ? 1 : 0);
+        } else {
+            throw unknown();
+        }
+    }
+
+    private static boolean isOpen(Command command) {
+        return command.count() == 2 && command.is(0, "session") && command.is(1, "open");
+    }
+
+    private static boolean isClose(Command command) {
+        return command.count() == 3 && command.is(0, "session") && command.is(1, "close");
+    }
+
+    /** A client's mistake can't cause this error, because commands are validated before they are proposed. */
+    private static CommandException unknown() {
+        return new CommandException("ERR the log has an engine command unknown to this version of Huck");
+    }
+}

@@ -1,0 +1,181 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Advances replicated time while there are no writes, by writing a tick command to the log. The leader writes a tick
+ * when a state machine timer is due or a blocked command times out. Any node writes a tick when one of its reads
+ * depends on the current time. State machine thread only, unless stated otherwise.
+ */
+public final class ReplicatedTimeTickScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedTimeTickScheduler.class);
+    /** The wall clock may jump forward, so the next deadline is checked at least this often. */
+    private static final long MAX_CHECK_INTERVAL_NANOS = 1_000_000_000L;
+
+    private static final long RETRY_NANOS = 100_000_000L;
+
+    private final NodeEnvironment environment;
+    private final EventThread thread;
+    private final Consumer<Runnable> inbox;
+    private final ReplicatedState state;
+    private final Replicator replicator;
+    private final boolean isForwarding;
+    private final Supplier<InternalClient> clients;
+    private @Nullable InternalClient client;
+    /** The reads that wait for the tick in flight, and the reads that arrived after that tick was sent. */
+    private List<Runnable> readers = new ArrayList<>();
+
+    private List<Runnable> nextReaders = new ArrayList<>();
+    private boolean isTickInFlight;
+    /** The replicated time of the last state change, and the monotonic time at which this node noticed it. */
+    private long lastReplicatedTime;
+
+    private long lastChangedAt;
+    private EventThread.@Nullable Timer timer;
+    private long timerAt;
+
+    /**
+     * Creates a scheduler with no tick scheduled.
+     *
+     * @param thread the state machine thread
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param isForwarding whether this node accepts writes while it is a follower
+     * @param clients opens a client for internal commands
+     */
+    public ReplicatedTimeTickScheduler(
+            NodeEnvironment environment,
+            EventThread thread,
+            Consumer<Runnable> inbox,
+            ReplicatedState state,
+            Replicator replicator,
+            boolean isForwarding,
+            Supplier<InternalClient> clients) {
+        this.isForwarding = isForwarding;
+        this.environment = environment;
+        this.thread = thread;
+        this.inbox = inbox;
+        this.state = state;
+        this.replicator = replicator;
+        this.clients = clients;
+    }
+
+    /**
+     * Returns the time that a command would get if this node wrote it to the log now. That is this node's wall clock
+     * or, if an earlier leader's clock was ahead, the last replicated time plus the time elapsed since. On a follower
+     * the value is an estimate, which is good enough to decide whether a read needs a tick first.
+     *
+     * @return nanoseconds since the epoch; 0 while this node can't submit a tick
+     */
+    public long now() {
+        return (replicator.isLeader() || isForwarding) && state.allSupportBlocking()
+                ? Math.max(environment.wallNanos(), lastReplicatedTime + environment.nanoTime() - lastChangedAt)
+                : 0;
+    }
+
+    /** Writes or schedules the next tick, after the state has changed. */
+    public void scheduleNextTick() {
+        if (state.readContext().nanos() != lastReplicatedTime) {
+            lastReplicatedTime = state.readContext().nanos();
+            lastChangedAt = environment.nanoTime();
+        }
+        if (isTickInFlight || state.outOfServiceError() != null || !state.allSupportBlocking()) {
+            return;
+        }
+        long due = nextDeadline();
+        if (due == Long.MAX_VALUE || !replicator.isLeader()) {
+            return;
+        }
+        long left = due - now();
+        if (left <= 0) {
+            tick();
+        } else {
+            checkAfter(Math.min(left, MAX_CHECK_INTERVAL_NANOS));
+        }
+    }
+
+    private long nextDeadline() {
+        BlockedCommand first = state.blockedCommands().firstToExpire();
+        long firstTimeout = first == null ? Long.MAX_VALUE : first.deadline();
+        try {
+            return Math.min(firstTimeout, state.machine().nextTick());
+        } catch (RuntimeException e) {
+            LOG.error("the state machine's nextTick() has failed, so no tick is scheduled for it", e);
+            return firstTimeout;
+        }
+    }
+
+    private void checkAfter(long nanos) {
+        long at = environment.nanoTime() + nanos;
+        if (timer != null && timerAt - at <= 0) {
+            return; // The earlier timer will schedule the later deadline when it fires.
+        }
+        if (timer != null) {
+            timer.cancel();
+        }
+        timerAt = at;
+        timer = thread.schedule(
+                nanos,
+                () -> inbox.accept(() -> {
+                    timer = null;
+                    scheduleNextTick();
+                }));
+    }
+
+    /** Writes a tick, and runs a task once the tick is applied or has failed. */
+    public void afterTick(Runnable task) {
+        nextReaders.add(task);
+        if (!isTickInFlight) {
+            tick();
+        }
+    }
+
+    private void tick() {
+        isTickInFlight = true;
+        readers = nextReaders;
+        nextReaders = new ArrayList<>();
+        client().write(InternalLogCommands.TICK)
+                .whenComplete((answer, none) -> inbox.accept(() -> onTickCompleted(
+                        answer.result().isError() || answer.result().asLong() == 0)));
+    }
+
+    private void onTickCompleted(boolean failed) {
+        isTickInFlight = false;
+        readers.forEach(Runnable::run);
+        readers = List.of();
+        if (!nextReaders.isEmpty()) {
+            tick();
+        } else if (failed) {
+            checkAfter(RETRY_NANOS);
+        } else {
+            scheduleNextTick();
+        }
+    }
+
+    /** Writes an internal command to the log, and retries after a failure as long as this node is the leader. */
+    public void propose(Command command) {
+        client().write(command).whenComplete((answer, none) -> {
+            if (answer.result().isError() && replicator.isLeader()) {
+                thread.schedule(RETRY_NANOS, () -> inbox.accept(() -> propose(command)));
+            }
+        });
+    }
+
+    private InternalClient client() {
+        InternalClient open = client;
+        if (open == null || open.isClosed()) {
+            open = clients.get();
+            client = open;
+        }
+        return open;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.huck.raft.core.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
+import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.message.RaftMessage;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests clusters whose members support different versions of the protocol and of the state machine's commands. */
+class MixedVersionClusterTest {
+    private static final SupportedVersions OLD = SupportedVersions.of(1, VersionRange.ONE);
+    private static final SupportedVersions NEW = SupportedVersions.of(0, new VersionRange(1, 2));
+
+    /** Reports a member's supported versions to the current leader. */
+    private static void reportVersions(ScriptedRaftCluster cluster, long id, SupportedVersions versions) {
+        cluster.elect()
+                .step(new RaftEvent.ChangeMembers(
+                        9, ConfigurationChange.of(new ConfigurationChange.Update(id, "host:" + id, versions))));
+        cluster.run(500);
+    }
+
+    /** Returns the append messages that are sent during the next second. */
+    private static List<RaftMessage.Append> appends(ScriptedRaftCluster cluster) {
+        List<RaftMessage.Append> sent = new ArrayList<>();
+        cluster.drop = message -> {
+            if (message instanceof RaftMessage.Append append) {
+                sent.add(append);
+            }
+            return false;
+        };
+        cluster.run(1_000);
+        assertTrue(sent.size() > 10);
+        return sent;
+    }
+
+    @Test
+    void leaderUsesOnlyTheProtocolVersionThatAllMembersSupport() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        cluster.elect();
+        for (RaftMessage.Append append : appends(cluster)) {
+            assertNotNull(append.applied());
+        }
+        reportVersions(cluster, 2, OLD);
+        for (RaftMessage.Append append : appends(cluster)) {
+            assertNull(append.applied());
+        }
+        reportVersions(cluster, 2, NEW);
+        for (RaftMessage.Append append : appends(cluster)) {
+            assertNotNull(append.applied());
+        }
+    }
+
+    @Test
+    void followerReportsItsAppliedIndexOnlyInProtocolTwo() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        ScriptedNode leader = cluster.elect();
+        cluster.propose(leader, "a");
+        cluster.run(500);
+        long follower = leader.id == 1 ? 2 : 1;
+        RaftMessage.Applied applied = leader.runningRaft().appliedOf(follower);
+        assertNotNull(applied);
+        assertEquals(leader.runningRaft().appliedIndex(), applied.index());
+        reportVersions(cluster, follower, OLD);
+        cluster.drop = message -> {
+            if (message instanceof RaftMessage.AppendReply reply) {
+                assertNull(reply.applied());
+            }
+            return false;
+        };
+        cluster.run(500);
+    }
+
+    @Test
+    void nodeRestrictedToProtocolOneUsesItRegardlessOfTheConfiguration() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        cluster.hosts.values().forEach(host -> host.runningRaft().protocolMax(1));
+        cluster.elect();
+        for (RaftMessage.Append append : appends(cluster)) {
+            assertNull(append.applied());
+        }
+    }
+
+    @Test
+    void clusterKeepsALeaderWhenAMajorityIsDowngradedAtOnce() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        ScriptedNode leader = cluster.elect();
+        // Only the leader can read protocol version 2, although the configuration says that all members can.
+        cluster.drop = message -> message instanceof RaftMessage.Append append && append.applied() != null;
+        cluster.run(3_000);
+        for (long id = 1; id <= 3; id++) {
+            if (id != leader.id) {
+                reportVersions(cluster, id, OLD);
+            }
+        }
+        cluster.run(2_000);
+        assertEquals(1, cluster.elect().runningRaft().configuration().protocol());
+        cluster.propose(cluster.elect(), "b");
+        cluster.run(500);
+        assertEquals(List.of("b"), cluster.elect().commands());
+    }
+
+    @Test
+    void stateMachineVersionIsRaisedOnceAllMembersSupportItAndNeverLowered() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        reportVersions(cluster, 1, NEW);
+        reportVersions(cluster, 2, NEW);
+        assertEquals(1, cluster.elect().runningRaft().configuration().machine());
+        reportVersions(cluster, 3, NEW);
+        assertEquals(2, cluster.elect().runningRaft().configuration().machine());
+        reportVersions(cluster, 3, OLD);
+        assertEquals(2, cluster.elect().runningRaft().configuration().machine());
+        cluster.hosts
+                .values()
+                .forEach(host ->
+                        assertEquals(2, host.runningRaft().configuration().machine()));
+    }
+
+    @Test
+    void newMemberThatDoesNotSupportTheVersionsInUseIsRefused() {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(1).start();
+        ScriptedNode leader = cluster.host(1);
+        leader.step(new RaftEvent.ChangeMembers(
+                1, ConfigurationChange.of(new ConfigurationChange.Update(1, "host:1", NEW))));
+        cluster.run(100);
+        assertEquals(2, leader.runningRaft().configuration().machine(), "a sole voter raises it too");
+        Member old = new Member(2, "n2", "host:2", VotingStatus.JOINING, OLD);
+        leader.step(new RaftEvent.ChangeMembers(2, ConfigurationChange.of(new ConfigurationChange.Add(old))));
+        Member future = new Member(
+                3,
+                "n3",
+                "host:3",
+                VotingStatus.JOINING,
+                new SupportedVersions(SupportedVersions.NEWEST_PROTOCOL + 1, 9, 1, 2));
+        leader.step(new RaftEvent.ChangeMembers(3, ConfigurationChange.of(new ConfigurationChange.Add(future))));
+        List<RaftEffect.MembershipChangeEnded> ended = leader.effectsOfType(RaftEffect.MembershipChangeEnded.class);
+        assertEquals(RejectionReason.INCOMPATIBLE, ended.get(1).reason());
+        assertEquals(RejectionReason.INCOMPATIBLE, ended.get(2).reason());
+    }
+}

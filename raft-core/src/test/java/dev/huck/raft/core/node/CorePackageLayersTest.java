@@ -1,0 +1,133 @@
+package dev.huck.raft.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The packages of raft-core form layers: a package uses only the packages below it. */
+class CorePackageLayersTest {
+    private static final Path SOURCES = Path.of("src/main/java");
+    private static final String ROOT = "dev.huck.raft.core.";
+    private static final Pattern IMPORT =
+            Pattern.compile("\nimport (?:static )?" + Pattern.quote(ROOT) + "([a-z.]+\\.[A-Z]\\w*)");
+
+    /** The top-level packages that each one may use. The server and the replica meet only in {@code engine}. */
+    private static final Map<String, Set<String>> ALLOWED = Map.of(
+            "model", Set.of(),
+            "platform", Set.of("model"),
+            "consensus", Set.of("model"),
+            "engine", Set.of("model"),
+            "server", Set.of("model", "platform", "engine"),
+            "replica", Set.of("model", "platform", "consensus", "engine"),
+            "offline", Set.of("model", "platform", "consensus", "server", "replica"),
+            "node", Set.of("platform", "consensus", "engine", "server", "replica", "offline"));
+
+    /** All packages that contain classes, from the bottom to the top. */
+    private static final List<String> ORDER = List.of(
+            """
+            model.cluster model.entry model.message
+            platform.env platform.storage platform.memory platform.jvm
+            consensus consensus.invariant
+            engine engine.reply
+            server.acl server.catalog server.session server.machine server.divergence server.queue server.pubsub
+            server.blocking server.forwarding server.apply server.connection server.command
+            replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
+            replica.proposal replica.blocking replica.forwarding replica.loop
+            offline
+            node"""
+                    .split("\\s+"));
+
+    private static final Set<Reference> references = new HashSet<>();
+
+    /** One top-level class uses another. Both names are relative to {@link #ROOT}. */
+    private record Reference(String from, String to) {}
+
+    /** Reads imports as well as class files, which lack inlined constants and the types that only javadoc names. */
+    @BeforeAll
+    static void findReferences() throws IOException {
+        for (JavaClass each : new ClassFileImporter()
+                .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation())) {
+            Path source = SOURCES.resolve(topLevelName(each).replace('.', '/') + ".java");
+            if (!each.getName().startsWith(ROOT) || source.endsWith("package-info.java") || !Files.exists(source)) {
+                continue;
+            }
+            String from = topLevelName(each).substring(ROOT.length());
+            references.add(new Reference(from, from));
+            for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
+                String to = topLevelName(dependency.getTargetClass().getBaseComponentType());
+                if (to.startsWith(ROOT)) {
+                    references.add(new Reference(from, to.substring(ROOT.length())));
+                }
+            }
+            IMPORT.matcher(Files.readString(source))
+                    .results()
+                    .forEach(found -> references.add(new Reference(from, found.group(1))));
+        }
+        assertTrue(references.size() > 1000, "only " + references.size() + " references were found");
+    }
+
+    @Test
+    void everyPackageHasAPlaceInTheOrder() {
+        Set<String> found = new TreeSet<>();
+        references.forEach(each -> found.add(packageOf(each.from())));
+        assertEquals(new TreeSet<>(ORDER), found);
+    }
+
+    @Test
+    void noPackageUsesAPackageAboveIt() {
+        assertEquals(
+                List.of(),
+                references.stream()
+                        .filter(each -> ORDER.indexOf(packageOf(each.to())) > ORDER.indexOf(packageOf(each.from())))
+                        .toList());
+    }
+
+    @Test
+    void topLevelPackagesUseOnlyTheAllowedPackages() {
+        assertEquals(
+                List.of(),
+                references.stream()
+                        .filter(each -> !topOf(each.from()).equals(topOf(each.to())))
+                        .filter(each -> !ALLOWED.get(topOf(each.from())).contains(topOf(each.to())))
+                        .toList());
+    }
+
+    /** The message of the divergence check shares its package with Raft's messages. */
+    @Test
+    void serverUsesNoRaftMessage() {
+        Set<String> messages = new TreeSet<>();
+        for (Reference each : references) {
+            if (Set.of("server", "engine").contains(topOf(each.from()))
+                    && packageOf(each.to()).equals("model.message")) {
+                messages.add(each.to());
+            }
+        }
+        assertEquals(Set.of("model.message.DigestMessage"), messages);
+    }
+
+    private static String topLevelName(JavaClass type) {
+        return type.getName().replaceAll("\\$.*", "");
+    }
+
+    private static String packageOf(String className) {
+        return className.substring(0, className.lastIndexOf('.'));
+    }
+
+    private static String topOf(String className) {
+        return className.substring(0, className.indexOf('.'));
+    }
+}

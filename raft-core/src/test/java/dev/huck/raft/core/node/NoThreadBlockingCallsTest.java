@@ -1,0 +1,52 @@
+package dev.huck.raft.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that no thread of the engine blocks on another thread, so that threads can't deadlock however full their
+ * queues are.
+ */
+class NoThreadBlockingCallsTest {
+    private static final Path ENGINE = Path.of("src/main/java/dev/huck/raft/core");
+    private static final Pattern BLOCKING_CALL = Pattern.compile(
+            "CountDownLatch|BlockingQueue|BlockingDeque|CyclicBarrier|Semaphore"
+                    + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
+    /**
+     * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing a
+     * large file or retrying a bad sector; and the code that runs on the thread that closes a node.
+     */
+    private static final Set<String> EXEMPT_FILES =
+            Set.of("JvmEventThread.java", "FileSystemDisk.java", "FileReads.java", "AbstractNode.java");
+
+    @Test
+    void engineSourcesContainNoBlockingCalls() throws IOException {
+        List<String> waits = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(ENGINE)) {
+            List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
+                    .filter(file -> !EXEMPT_FILES.contains(file.getFileName().toString()))
+                    .sorted()
+                    .toList();
+            assertTrue(sources.size() > 150, "the engine's sources are not at " + ENGINE.toAbsolutePath());
+            for (Path source : sources) {
+                for (String line : Files.readAllLines(source)) {
+                    String code = line.replaceFirst("^\\s*(\\*|//|/\\*).*", "");
+                    if (BLOCKING_CALL.matcher(code).find()) {
+                        waits.add(source.getFileName() + " " + code.strip());
+                    }
+                }
+            }
+        }
+        assertEquals(List.of(), waits);
+    }
+}

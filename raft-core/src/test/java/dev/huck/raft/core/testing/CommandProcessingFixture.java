@@ -1,0 +1,351 @@
+package dev.huck.raft.core.testing;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.internal.NumberSetting;
+import dev.huck.raft.api.spi.LiveSetting;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.DiskSpaceMonitor;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.command.BuiltInCommands;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.ServerWiring;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * All layers between a client connection and the consensus core, on one thread; the test plays the client and the core.
+ */
+public final class CommandProcessingFixture {
+    public final ManualEventThread manualThread = new ManualEventThread();
+    public final ManualEventThread files = new ManualEventThread();
+    public final NodeEnvironment environment;
+    public final FakeReplicator loop;
+    private final EventThread machineThread;
+    public final Disk disk;
+    public final SnapshotStore snapshots;
+    public final BuiltInCommands builtIns;
+    public final StateMachineRunner machines;
+    public final ServerWiring wiring;
+    public final SharedConnectionContext context;
+    public final ClientMemoryBudget budget;
+    /** Whether the test commands that simulate errors outside the state, such as I/O errors, fail. */
+    public boolean broken = true;
+    /** The node's wall clock. */
+    public long wall = 1_700_000_000_123_456_789L;
+    /** The maximum number of clients that the transport allows. */
+    public long maxClients = 50;
+    /** The term of new entries. */
+    public long term = 3;
+    /** Whether new entries have the time of {@link #wall}; otherwise their timestamps are a microsecond apart. */
+    public boolean stampsByClock;
+    /** The index of the last entry in the log. */
+    private long last;
+
+    private final List<LogEntry> log = new ArrayList<>();
+
+    public CommandProcessingFixture() throws IOException {
+        this(new MemoryDisk(), null);
+    }
+
+    public CommandProcessingFixture(Options options) throws IOException {
+        this(new MemoryDisk(), null, null, null, options, new ClientMemoryBudget(256 << 20));
+    }
+
+    public CommandProcessingFixture(Options options, Supplier<Machine> machine) throws IOException {
+        this(new MemoryDisk(), machine, null, null, options, new ClientMemoryBudget(256 << 20));
+    }
+
+    public CommandProcessingFixture(ClientMemoryBudget budget) throws IOException {
+        this(new MemoryDisk(), null, null, null, Options.builder().build(), budget);
+    }
+
+    public CommandProcessingFixture(Disk disk) throws IOException {
+        this(disk, null);
+    }
+
+    public CommandProcessingFixture(Disk disk, Supplier<Machine> machine) throws IOException {
+        this(disk, machine, null, null);
+    }
+
+    /**
+     * Creates a fixture with the given state machine thread instead of {@link #manualThread}, and a consumer for the submitted
+     * operations.
+     */
+    public CommandProcessingFixture(
+            Disk disk,
+            Supplier<Machine> machine,
+            EventThread machineThread,
+            Consumer<List<QueuedClientCommand>> submitted)
+            throws IOException {
+        this(disk, machine, machineThread, submitted, Options.builder().build(), new ClientMemoryBudget(256 << 20));
+    }
+
+    private CommandProcessingFixture(
+            Disk disk,
+            Supplier<Machine> machine,
+            EventThread machineThread,
+            Consumer<List<QueuedClientCommand>> submitted,
+            Options options,
+            ClientMemoryBudget budget)
+            throws IOException {
+        this.budget = budget;
+        this.disk = disk;
+        this.machineThread = machineThread == null ? manualThread : machineThread;
+        this.loop = new FakeReplicator(submitted);
+        snapshots = SnapshotStore.open(disk, 2);
+        NodeEnvironment env = new FixtureEnvironment();
+        environment = env;
+        List<CommandSpec> transports = List.of(CommandSpec.of("hello3", Arity.atLeast(0), "fast"));
+        LiveSetting maxClientsSetting =
+                new NumberSetting("maxclients", 1, 100, () -> maxClients, most -> maxClients = most);
+        ClientCounters counters = new ClientCounters(env.nanoTime());
+        ProcessResources host = new ProcessResources(
+                env,
+                options,
+                null,
+                manualThread,
+                budget,
+                loop.counted,
+                new DiskSpaceMonitor(env, manualThread, 0),
+                null);
+        builtIns = new BuiltInCommands(
+                host,
+                loop,
+                counters,
+                snapshots,
+                this::client,
+                () -> loop.calls.add("shutdown"),
+                transports,
+                List.of(maxClientsSetting));
+        Supplier<Machine> machineOrDefault = machine == null ? () -> new FaultyCounterMachine(() -> broken) : machine;
+        PeerMessenger peers = new PeerMessenger(
+                1, new DataDirectoryIncarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new NodeMetrics());
+        wiring = new ServerWiring(host, machineOrDefault, snapshots, loop, peers, builtIns, counters);
+        context = wiring.context();
+        machines = wiring.runner();
+    }
+
+    private LocalClient client() {
+        return new LocalClient(context, machines);
+    }
+
+    /** Restores the state machine, and returns the position of the newest snapshot; null if there is none. */
+    public LogPosition boot() {
+        machines.boot();
+        last = Math.max(last, machines.appliedIndex());
+        return snapshots.newest() == null ? null : snapshots.newest().position();
+    }
+
+    /** A fake client connection and the server's handler for it. */
+    public final class TestClient {
+        public final TestConnection connection;
+        public final ClientHandler session;
+
+        public TestClient(boolean resp3) {
+            connection = new TestConnection(resp3);
+            session = new ClientHandler(connection, context, machines);
+        }
+
+        /** Sends commands in one batch; each command is a string of words separated by spaces. */
+        public TestClient send(String... commands) {
+            for (String command : commands) {
+                session.submit(command(command));
+            }
+            session.flush();
+            return this;
+        }
+
+        public TestClient read(Consistency consistency, String command) {
+            return read(ReadOptions.at(consistency), command);
+        }
+
+        public TestClient read(ReadOptions options, String command) {
+            session.submit(command(command), options);
+            session.flush();
+            return this;
+        }
+
+        /** Runs the pending tasks, and returns the replies that have arrived since the last call. */
+        public String received() {
+            manualThread.run();
+            return connection.received();
+        }
+    }
+
+    public TestClient connect() {
+        return new TestClient(false);
+    }
+
+    public static Command command(String line) {
+        String[] words = line.split(" ");
+        return Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
+    }
+
+    /**
+     * Commits one entry with these operations' commands and queues it for the state machine's thread, which does not
+     * run yet.
+     */
+    public LogEntry commit(QueuedClientCommand... operations) {
+        LogEntry entry = entry(
+                Arrays.stream(operations).map(o -> o.command).toList(),
+                Arrays.stream(operations).map(QueuedClientCommand::origin).toList());
+        machines.apply(List.of(entry), List.<QueuedClientCommand[]>of(operations));
+        return entry;
+    }
+
+    /**
+     * Commits one entry from another node that is the leader, with the commands of operations that this node forwarded.
+     */
+    public LogEntry commitForwarded(QueuedClientCommand... operations) {
+        List<Command> commands = Arrays.stream(operations).map(o -> o.command).toList();
+        List<CommandOrigin> origins =
+                Arrays.stream(operations).map(QueuedClientCommand::origin).toList();
+        return commitElsewhere(LogEntryCodec.commands(1000 * (last + 1), 77 * last, commands, origins));
+    }
+
+    /** Starts a new term and commits its no-op entry. */
+    public void beginTerm() {
+        term++;
+        commitElsewhere(LogEntryCodec.noop(1000 * (last + 1)));
+    }
+
+    /** Commits a configuration of two members, one of which understands this version of the peer protocol at most. */
+    public void configure(int protocol) {
+        List<Member> members = List.of(
+                new Member(1, "one", "127.0.0.1:7481", Member.VotingStatus.VOTER, Member.SupportedVersions.CURRENT),
+                new Member(
+                        2,
+                        "two",
+                        "127.0.0.1:7482",
+                        Member.VotingStatus.VOTER,
+                        new Member.SupportedVersions(1, protocol, 1, 1)));
+        commitElsewhere(LogEntryCodec.configuration(
+                1000 * (last + 1), new Configuration(last + 1, members, Configuration.Settings.DEFAULT)));
+    }
+
+    private LogEntry commitElsewhere(byte[] payload) {
+        LogEntry entry = new LogEntry(++last, term, payload);
+        log.add(entry);
+        List<QueuedClientCommand[]> none = new ArrayList<>();
+        none.add(null);
+        machines.apply(List.of(entry), none);
+        return entry;
+    }
+
+    /** Commits one entry with commands from another node's clients. */
+    public LogEntry commit(String... commands) {
+        LogEntry entry = entry(
+                Arrays.stream(commands).map(CommandProcessingFixture::command).toList(), List.of());
+        List<QueuedClientCommand[]> none = new ArrayList<>();
+        none.add(null);
+        machines.apply(List.of(entry), none);
+        return entry;
+    }
+
+    /** Commits all submitted writes as one entry; submitted reads stay queued in the fake replicator. */
+    public LogEntry commitAll() {
+        List<QueuedClientCommand> writes = new ArrayList<>(loop.submitted);
+        writes.removeIf(operation -> operation.kind != QueuedClientCommand.OperationType.WRITE);
+        loop.submitted.removeAll(writes);
+        return commit(writes.toArray(new QueuedClientCommand[0]));
+    }
+
+    private LogEntry entry(List<Command> commands, List<CommandOrigin> origins) {
+        last++;
+        LogEntry entry = new LogEntry(
+                last, term, LogEntryCodec.commands(stampsByClock ? wall : 1000 * last, 77 * last, commands, origins));
+        log.add(entry);
+        return entry;
+    }
+
+    /**
+     * Passes the entries after an index to the state machine again, as the core does after the state machine was
+     * rebuilt.
+     */
+    public void replayAfter(long index) {
+        List<LogEntry> again = log.subList((int) index, log.size());
+        List<QueuedClientCommand[]> none = new ArrayList<>();
+        again.forEach(entry -> none.add(null));
+        machines.apply(List.copyOf(again), none);
+    }
+
+    private final class FixtureEnvironment implements NodeEnvironment {
+        @Override
+        public long nanoTime() {
+            return manualThread.now();
+        }
+
+        @Override
+        public long wallNanos() {
+            return wall;
+        }
+
+        @Override
+        public String bootId() {
+            return "boot";
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return new SplittableRandom(1);
+        }
+
+        @Override
+        public EventThread newThread(String name) {
+            return name.equals("snapshots") ? files : machineThread;
+        }
+
+        @Override
+        public Disk disk() {
+            return disk;
+        }
+
+        @Override
+        public LogStore openLog(Durability durability) {
+            throw new AssertionError("not available in this fixture");
+        }
+
+        @Override
+        public String setLogAside(boolean again) {
+            throw new AssertionError("not available in this fixture");
+        }
+
+        @Override
+        public Transport openTransport() {
+            throw new AssertionError("not available in this fixture");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.huck.released;
+
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RepositoryPaths;
+import java.io.File;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The folder with the recorded files of one release. {@code testing/released/README.md} describes the files. */
+record RecordedReleaseFiles(Path folder) {
+    /** Returns all releases, oldest first. */
+    static List<RecordedReleaseFiles> all() {
+        return list(RepositoryPaths.resolve("testing/released")).stream()
+                .filter(folder -> Files.exists(folder.resolve("release.properties")))
+                .map(RecordedReleaseFiles::new)
+                .sorted(Comparator.comparingLong(release -> Long.parseLong(release.property("committed"))))
+                .toList();
+    }
+
+    static RecordedReleaseFiles first() {
+        return all().get(0);
+    }
+
+    static RecordedReleaseFiles newest() {
+        return all().get(all().size() - 1);
+    }
+
+    /** Returns the class path of these tests, which has the jars of the current build. */
+    static List<Path> currentClassPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .toList();
+    }
+
+    static Path currentJar(String artifactId) {
+        return currentClassPath().stream()
+                .filter(jar -> jar.getFileName().toString().matches(artifactId + "-\\d.*\\.jar"))
+                .findFirst()
+                .orElseThrow(
+                        () -> new AssertionError("add a dependency on " + artifactId + " to testing/released/pom.xml"));
+    }
+
+    /** A file's name without its extension. */
+    static String baseName(Path file) {
+        String name = file.getFileName().toString();
+        return name.substring(0, name.lastIndexOf('.'));
+    }
+
+    String property(String name) {
+        Properties properties = new Properties();
+        try (Reader reader = Files.newBufferedReader(folder.resolve("release.properties"))) {
+            properties.load(reader);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return properties.getProperty(name);
+    }
+
+    List<Path> files(String subfolder) {
+        return list(folder.resolve(subfolder));
+    }
+
+    boolean has(String file) {
+        return Files.exists(folder.resolve(file));
+    }
+
+    List<String> lines(String file) throws IOException {
+        return Files.readAllLines(folder.resolve(file));
+    }
+
+    /** Unpacks the node directory {@code data/NAME.zip}. */
+    void unpack(String name, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve("data/" + name + ".zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path path = directory.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(path);
+                } else {
+                    Files.createDirectories(path.getParent());
+                    Files.copy(zip, path);
+                }
+            }
+        }
+    }
+
+    /** Returns the command line that starts this release's clone. */
+    List<String> cloneCommand() throws IOException {
+        return cloneCommand(List.of());
+    }
+
+    /**
+     * Returns the command line that starts this release's clone, log store and transport on the current API and engine.
+     */
+    List<String> cloneCommandOnCurrentEngine() throws IOException {
+        return cloneCommand(List.of("raft-api", "raft-core"));
+    }
+
+    private List<String> cloneCommand(List<String> currentArtifacts) throws IOException {
+        List<Path> jars = new ArrayList<>();
+        for (Path jar : files("jars")) {
+            String artifactId = baseName(jar);
+            if (!artifactId.equals("raft-testkit")) {
+                jars.add(currentArtifacts.contains(artifactId) ? currentJar(artifactId) : jar);
+            }
+        }
+        for (String library : lines("libraries.txt")) {
+            Path jar = RepositoryPaths.resolve("testing/released/target/lib").resolve(library);
+            if (!Files.exists(jar)) {
+                throw new AssertionError("add " + library + " to the artifactItems of testing/released/pom.xml");
+            }
+            jars.add(jar);
+        }
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(NodeProcess.FAST_START_JVM_FLAGS.split(" ")));
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("-cp");
+        command.add(jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        command.add("dev.huck.example.clone.Clone");
+        return command;
+    }
+
+    private static List<Path> list(Path folder) {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return folder.getFileName().toString();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.huck.system.campaign;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The kinds of faults that {@code huck-campaign} injects into a cluster. */
+enum CampaignFaultKind {
+    KILL_LEADER("kill -9 of the leader"),
+    KILL_FOLLOWER("kill -9 of a follower"),
+    KILL_MINORITY("kill -9 of the largest minority of the nodes at once, including the leader"),
+    KILL_ALL("kill -9 of all nodes, one right after the other"),
+    PAUSE_LEADER("SIGSTOP of the leader for longer than an election takes, then SIGCONT"),
+    PAUSE_FOLLOWERS("SIGSTOP and SIGCONT of as many followers as form the largest minority"),
+    ISOLATE_LEADER("the leader is partitioned from the other nodes, but not from clients"),
+    KILL_ISOLATED_LEADER("the leader is partitioned, killed, and restarted with its unreplicated entries"),
+    HALVES("a minority, with or without the leader, is partitioned from the majority"),
+    BRIDGE("two halves that do not reach each other, and one node that reaches both"),
+    ADD("a node joins, then another one leaves"),
+    REPLACE("a node is replaced by a new one, in one step"),
+    DEMOTE("a voter is demoted to learner and promoted again"),
+    KILL_DURING_REPLACE("kill -9 of the leader while a node is being replaced");
+
+    private final String description;
+
+    CampaignFaultKind(String description) {
+        this.description = description;
+    }
+
+    String description() {
+        return description;
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    boolean isPartition() {
+        return this == ISOLATE_LEADER || this == KILL_ISOLATED_LEADER || this == HALVES || this == BRIDGE;
+    }
+
+    /** Whether this fault kills the leader so that the time until the next acknowledged write is the failover time. */
+    boolean measuresFailover() {
+        return this == KILL_LEADER || this == KILL_MINORITY;
+    }
+
+    /** Parses a comma-separated list of fault names, or {@code all}. */
+    static Set<CampaignFaultKind> parse(String list) {
+        if (list.equals("all")) {
+            return EnumSet.allOf(CampaignFaultKind.class);
+        }
+        Set<CampaignFaultKind> kinds = EnumSet.noneOf(CampaignFaultKind.class);
+        for (String label : list.split(",")) {
+            kinds.add(Arrays.stream(values())
+                    .filter(kind -> kind.label().equals(label.trim()))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "there is no fault '" + label + "': there are all, " + labels(List.of(values())))));
+        }
+        return kinds;
+    }
+
+    static String labels(Iterable<CampaignFaultKind> kinds) {
+        return java.util.stream.StreamSupport.stream(kinds.spliterator(), false)
+                .map(CampaignFaultKind::label)
+                .collect(Collectors.joining(","));
+    }
+}
