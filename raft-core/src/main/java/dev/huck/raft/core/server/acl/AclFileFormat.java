@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.acl;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.Set;
  * them.
  */
 public final class AclFileFormat {
+    private static final String UTF8_BYTE_ORDER_MARK = Latin1Strings.of("\uFEFF");
+
     private final String name;
     private final KnownCommandNames known;
     private final StringBuilder errors = new StringBuilder();
@@ -25,13 +28,13 @@ public final class AclFileFormat {
      * Parses an ACL file.
      *
      * @param name the file's name, for error messages
-     * @param text the file's contents
+     * @param text the file's contents, with one character for each byte
      * @param known the command names that rules may use
-     * @throws AclRuleException if the file has errors; the message lists all of them
+     * @throws AclRuleException if the file has no users, or has errors; the message lists all errors
      */
     public static AclUserTable read(String name, String text, KnownCommandNames known) throws AclRuleException {
         AclFileFormat file = new AclFileFormat(name, known);
-        List<String> all = text.lines().toList();
+        List<String> all = toUtf8(text).lines().toList();
         for (int i = 0; i < all.size(); i++) {
             file.parseLine(i + 1, all.get(i).strip());
         }
@@ -39,7 +42,20 @@ public final class AclFileFormat {
             throw new AclRuleException(file.errors
                     + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
         }
+        if (file.lines.isEmpty()) {
+            // Loading a file that was truncated by accident would delete all users of the cluster.
+            throw new AclRuleException(
+                    name + " defines no user, so nothing was changed; use ACL DELUSER to delete users");
+        }
         return AclUserTable.of(file.lines);
+    }
+
+    /** Removes a byte order mark, and converts UTF-16, which Windows tools write, to the UTF-8 that clients send. */
+    private static String toUtf8(String text) {
+        if (text.startsWith("\u00FF\u00FE") || text.startsWith("\u00FE\u00FF")) {
+            return Latin1Strings.of(new String(Latin1Strings.bytes(text), StandardCharsets.UTF_16));
+        }
+        return text.startsWith(UTF8_BYTE_ORDER_MARK) ? text.substring(UTF8_BYTE_ORDER_MARK.length()) : text;
     }
 
     /** Returns the contents of an ACL file with the given users. */
@@ -53,7 +69,7 @@ public final class AclFileFormat {
         if (line.isEmpty()) {
             return;
         }
-        List<String> words = List.of(line.split(" +"));
+        List<String> words = List.of(line.split("[ \t]+"));
         if (words.size() < 2 || !words.get(0).equals("user")) {
             addError(number, " should start with user keyword followed by the username. ");
         } else if (!names.add(words.get(1))) {

@@ -9,11 +9,13 @@ import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each of Redis's ACL rules. */
 class AclRuleParserTest {
@@ -188,5 +190,38 @@ class AclRuleParserTest {
         assertTrue(error.contains("users.acl:3 should start with user keyword"), error);
         assertTrue(error.contains("WARNING: Duplicate user 'a' found on line 4."), error);
         assertTrue(error.contains("users.acl:5: ") && error.endsWith("ACL rules was performed"), error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aclFileMayHaveAByteOrderMarkAndWindowsLineEnds(String charset) throws AclRuleException {
+        String saved = Latin1Strings.of("\uFEFFuser a on >wörter \r\nuser b\r\n".getBytes(Charset.forName(charset)));
+        assertEquals(read(Latin1Strings.of("user a on >wörter\nuser b\n")), read(saved));
+    }
+
+    @Test
+    void tabsInAnAclFileSeparateWords() throws AclRuleException {
+        assertEquals(read("user a on >pw ~x +get"), read("user a\ton >pw\t~x \t+get"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " \r\n\n", "\uFEFF"})
+    void aclFileWithoutUsersIsRefused(String text) {
+        assertEquals(
+                "users.acl defines no user, so nothing was changed; use ACL DELUSER to delete users",
+                assertThrows(AclRuleException.class, () -> read(Latin1Strings.of(text)))
+                        .getMessage());
+    }
+
+    @Test
+    void rulesMayNameRedisCommandsThatHuckLacksButNoMisspelledOnes() throws AclRuleException {
+        AclUser user = user("+@all", "~*", "-DEBUG", "-module|load", "+replicaof");
+        assertEquals("off ~* resetchannels +@all -debug -module|load +replicaof", user.toString());
+        assertTrue(isAllowed(user, GET, "get", "a"));
+        assertThrows(AclRuleException.class, () -> user("+@all", "-dell"));
+    }
+
+    private static AclUserTable read(String text) throws AclRuleException {
+        return AclFileFormat.read("users.acl", text, KNOWN);
     }
 }
