@@ -3,8 +3,10 @@ package dev.huck.raft.api.spi;
 import dev.huck.raft.api.CommandSpec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -115,6 +117,18 @@ public interface Transport extends AutoCloseable {
      * again. Connections that {@linkplain Session#listens receive pushed messages} stay open.
      */
     default void leaveClients() {}
+
+    /**
+     * When the TLS certificate in use expires, or one of its issuers if that is earlier. The node exports the time as a
+     * metric.
+     *
+     * <p><b>Threading.</b> May be called from any thread; never blocks.
+     *
+     * @return empty without TLS, and by default
+     */
+    default Optional<Instant> certificateExpiry() {
+        return Optional.empty();
+    }
 
     /** Stops accepting client connections and reading commands. Pending replies are still sent. */
     void stopClients();

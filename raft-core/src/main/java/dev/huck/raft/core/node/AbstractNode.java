@@ -148,7 +148,8 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        return new MetricsCatalog(host().metrics(), cluster(), clients().counters()).read(health().isReady());
+        return new MetricsCatalog(host().metrics(), cluster(), clients().counters(), host().transport())
+                .read(health().isReady());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
@@ -143,6 +144,14 @@ public final class MetricsCatalog {
                     "machine_failures"),
             counter("divergences", "How often nodes were found to have different states.", "divergences"),
             counter("events_dropped", "Events that a slow listener has missed.", "events_dropped"),
+            new MetricDefinition(
+                    "tls_certificate_expiry_timestamp_seconds",
+                    Metric.Type.GAUGE,
+                    "With TLS, the Unix time at which this node's certificate or one of its issuers expires.",
+                    now -> now.transport
+                            .certificateExpiry()
+                            .map(expiry -> one((double) expiry.getEpochSecond()))
+                            .orElse(List.of())),
             // the process
             gauge("heap_used_bytes", "Java heap in use, including garbage.", now -> {
                 Runtime runtime = Runtime.getRuntime();
@@ -154,6 +163,7 @@ public final class MetricsCatalog {
     private final NodeMetrics metrics;
     private final ClusterAdmin cluster;
     private final ClientCounters clients;
+    private final Transport transport;
 
     /** The name, type and help text of a metric, and the function that reads its samples. */
     private record MetricDefinition(
@@ -164,6 +174,7 @@ public final class MetricsCatalog {
             NodeMetrics metrics,
             ClusterAdmin cluster,
             ClientCounters clients,
+            Transport transport,
             NodeStatus status,
             Map<String, Long> counts,
             boolean ready) {
@@ -211,15 +222,17 @@ public final class MetricsCatalog {
         }
     }
 
-    public MetricsCatalog(NodeMetrics metrics, ClusterAdmin cluster, ClientCounters clients) {
+    public MetricsCatalog(NodeMetrics metrics, ClusterAdmin cluster, ClientCounters clients, Transport transport) {
         this.metrics = metrics;
         this.cluster = cluster;
         this.clients = clients;
+        this.transport = transport;
     }
 
     /** Returns the current values of all metrics. Thread-safe. */
     public List<Metric> read(boolean ready) {
-        MetricSources now = new MetricSources(metrics, cluster, clients, cluster.status(), cluster.metrics(), ready);
+        MetricSources now =
+                new MetricSources(metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), ready);
         return ALL.stream()
                 .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
                 .toList();

@@ -14,9 +14,11 @@ import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
@@ -26,11 +28,13 @@ import org.junit.jupiter.api.Test;
 class MetricsCatalogTest {
     private static final Path MANUAL = Path.of(System.getProperty("huck.home"), "docs/operations/monitoring.md");
 
+    private static NodeTestEnvironment environment;
     private static RaftNode node;
 
     @BeforeAll
     static void open() throws Exception {
-        node = new NodeTestEnvironment(store -> store).open();
+        environment = new NodeTestEnvironment(store -> store);
+        node = environment.open();
         assertTrue(node.awaitLeader(Duration.ofSeconds(60)).isPresent());
         await("counted its election", () -> value("leader_changes_seen_total") > 0);
         await("ready", () -> node.health().isReady());
@@ -113,6 +117,13 @@ class MetricsCatalogTest {
                 .filter(sample -> sample.labels().equals(Map.of("command", command)))
                 .mapToLong(Sample::count)
                 .sum();
+    }
+
+    @Test
+    void certificateExpiryIsExportedOnlyWithTls() {
+        assertEquals(List.of(), samples("tls_certificate_expiry_timestamp_seconds"));
+        environment.certificateExpiry = Optional.of(Instant.ofEpochSecond(2_000_000_001));
+        assertEquals(2_000_000_001, value("tls_certificate_expiry_timestamp_seconds"));
     }
 
     @Test

@@ -23,11 +23,13 @@ import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -46,6 +48,7 @@ public class NodeTestEnvironment implements NodeEnvironment {
     private volatile Gateway gateway;
     private final AtomicLong seed = new AtomicLong(7);
     public volatile boolean transportClosed;
+    public volatile Optional<Instant> certificateExpiry = Optional.empty();
     public volatile String boot = "boot";
     /** The log stores that the next calls of {@code openLog} return. */
     public final Queue<LogOpener> logs = new ArrayDeque<>();
@@ -200,6 +203,11 @@ public class NodeTestEnvironment implements NodeEnvironment {
             @Override
             public Collection<CommandSpec> commands() {
                 return List.of();
+            }
+
+            @Override
+            public Optional<Instant> certificateExpiry() {
+                return certificateExpiry;
             }
 
             @Override
