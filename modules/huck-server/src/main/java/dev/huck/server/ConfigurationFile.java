@@ -1,5 +1,6 @@
 package dev.huck.server;
 
+import dev.huck.raft.api.internal.Texts;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class ConfigurationFile {
         for (String line : TextFileReader.text(file).lines().toList()) {
             number++;
             String place = file.value() + ":" + number;
-            String text = TextFileReader.trimmed(line);
+            String text = Texts.trimmed(line);
             if (!text.isEmpty() && !text.startsWith("#")) {
                 mistakes.collect(() -> reader.parseLine(place, text));
             }
@@ -119,7 +120,7 @@ final class ConfigurationFile {
     }
 
     private static String withoutComment(String text) {
-        return TextFileReader.trimmed(COMMENT.matcher(text).replaceFirst(""));
+        return Texts.trimmed(COMMENT.matcher(text).replaceFirst(""));
     }
 
     private static boolean startsWithQuote(String written) {
@@ -134,7 +135,7 @@ final class ConfigurationFile {
     static Optional<String> format(String value) {
         for (String form : new String[] {value, '"' + value + '"', "'" + value + "'"}) {
             if (form.lines().count() == 1
-                    && TextFileReader.trimmed(form).equals(form)
+                    && Texts.trimmed(form).equals(form)
                     && parseValue(form).filter(value::equals).isPresent()) {
                 return Optional.of(form);
             }

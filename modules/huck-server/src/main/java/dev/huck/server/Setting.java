@@ -59,7 +59,7 @@ enum Setting {
                     + " accepts nodes without a secret"),
     PEER_SECRET_BEFORE_FILE("file", "file that contains the previous peer secret"),
     TLS_CERT("file", "use TLS with this certificate chain (PEM); the file is reloaded when it changes"),
-    TLS_KEY("file", "private key of the TLS certificate (PEM, PKCS #8)"),
+    TLS_KEY("file", "private key of the TLS certificate (PEM)"),
     TLS_CA(
             "file",
             "certificate authorities for the certificates of nodes and clients, in PEM (default:"

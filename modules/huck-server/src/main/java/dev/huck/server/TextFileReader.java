@@ -11,7 +11,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads text files that settings name, tolerating the encodings and invisible characters that editors produce. */
+/** Reads text files that settings name, tolerating the encodings that editors produce. */
 final class TextFileReader {
     private TextFileReader() {}
 
@@ -66,29 +66,5 @@ final class TextFileReader {
         return first == 0xfffe || (first > 0 && (first & 0xff) == 0)
                 ? StandardCharsets.UTF_16LE
                 : StandardCharsets.UTF_8;
-    }
-
-    /**
-     * Strips white space and invisible characters from both ends of a line. Editors and web pages insert no-break and
-     * zero-width spaces into text.
-     */
-    static String trimmed(String line) {
-        int begin = 0;
-        int end = line.length();
-        while (begin < end && isBlank(line.charAt(begin))) {
-            begin++;
-        }
-        while (begin < end && isBlank(line.charAt(end - 1))) {
-            end--;
-        }
-        return line.substring(begin, end);
-    }
-
-    private static boolean isBlank(char letter) {
-        return Character.isWhitespace(letter)
-                || Character.isSpaceChar(letter)
-                || letter == '\uFEFF'
-                || letter == '\u200B'
-                || letter == '\u001A';
     }
 }

@@ -236,6 +236,8 @@ public final class Options {
     /**
      * The password of the user {@code default}. No command can disable this login.
      *
+     * <p>If the password begins or ends with white space, clients may log in with or without that white space.
+     *
      * @return the password; empty if clients need none, which is only allowed on loopback or if {@link #insecure} is
      *     set
      */
@@ -272,7 +274,7 @@ public final class Options {
         return Optional.ofNullable(values.tlsCert);
     }
 
-    /** @return the file with the certificate's private key, in PEM (PKCS #8); set together with {@link #tlsCert} */
+    /** @return the file with the certificate's private key, in PEM; set together with {@link #tlsCert} */
     public Optional<Path> tlsKey() {
         return Optional.ofNullable(values.tlsKey);
     }

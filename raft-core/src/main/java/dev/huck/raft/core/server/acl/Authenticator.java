@@ -1,5 +1,7 @@
 package dev.huck.raft.core.server.acl;
 
+import dev.huck.raft.api.internal.Texts;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,7 +26,9 @@ public final class Authenticator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
 
-    private final @Nullable String startupPasswordHash;
+    /** The hashes of the startup password's accepted forms, the exact form first; empty without a password. */
+    private final List<String> startupPasswordHashes;
+
     private final AclUser startupDefaultUser;
     private final Supplier<AclUserTable> users;
     private final LongSupplier clock;
@@ -42,16 +46,31 @@ public final class Authenticator {
      */
     public Authenticator(
             Optional<String> password, Supplier<AclUserTable> users, LongSupplier clock, LongSupplier wall) {
-        this.startupPasswordHash = password.map(
-                        text -> PasswordHashes.hash(Latin1Strings.bytes(Latin1Strings.of(text))))
-                .orElse(null);
-        this.startupDefaultUser = startupPasswordHash == null
+        this.startupPasswordHashes = password.map(Authenticator::acceptedHashes).orElse(List.of());
+        this.startupDefaultUser = startupPasswordHashes.isEmpty()
                 ? AclUser.UNRESTRICTED
-                : AclUser.unrestrictedWithPassword(startupPasswordHash);
+                : AclUser.unrestrictedWithPassword(startupPasswordHashes.get(0));
         this.users = users;
         this.clock = clock;
         this.wall = wall;
         this.started = clock.getAsLong();
+    }
+
+    /**
+     * White space around a password is usually an accident of its file or variable. Existing clients may send that
+     * white space, however, so both forms are accepted.
+     */
+    private static List<String> acceptedHashes(String password) {
+        String trimmed = Texts.trimmed(password);
+        if (trimmed.isEmpty() || trimmed.equals(password)) {
+            return List.of(hash(password));
+        }
+        LOG.warn("the clients' password begins or ends with white space; clients may log in with or without it");
+        return List.of(hash(password), hash(trimmed));
+    }
+
+    private static String hash(String password) {
+        return PasswordHashes.hash(password.getBytes(StandardCharsets.UTF_8));
     }
 
     AclUserTable table() {
@@ -112,9 +131,7 @@ public final class Authenticator {
         String hash = PasswordHashes.hash(password);
         AclUser user = user(name);
         boolean matches = PasswordHashes.isOneOf(hash, user == null ? DUMMY_HASHES : user.passwords());
-        if (startupPasswordHash != null
-                && name.equals(AclUser.DEFAULT)
-                && PasswordHashes.isOneOf(hash, List.of(startupPasswordHash))) {
+        if (name.equals(AclUser.DEFAULT) && PasswordHashes.isOneOf(hash, startupPasswordHashes)) {
             return LoginOutcome.OWNER;
         }
         return user != null && user.isOn() && (user.noPassword() || matches) ? LoginOutcome.USER : LoginOutcome.WRONG;

@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests who may log in to a node, and what happens to connected clients when ACL users change. */
 class AuthenticationAndAclTest {
@@ -288,5 +290,23 @@ class AuthenticationAndAclTest {
         assertEquals("+OK", received(owner.send("ACL LOAD")));
         assertEquals(list, received(owner.send("ACL LIST")));
         assertNull(login(late, "app", "letmein"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"two words  ", "two words\n", "\ttwo words\u00A0"})
+    void startupPasswordIsAcceptedWithAndWithoutItsSurroundingWhitespace(String given) throws IOException {
+        shell = new CommandProcessingFixture(Options.builder().password(given).build());
+        shell.boot();
+        assertNull(login(shell.connect(), null, given));
+        assertNull(login(shell.connect(), null, "two words"));
+        assertEquals(WRONG_PASSWORD, login(shell.connect(), null, "two words "));
+        assertEquals(WRONG_PASSWORD, login(shell.connect(), null, "twowords"));
+    }
+
+    @Test
+    void startupPasswordOfOnlyWhitespaceDoesNotAllowAnEmptyPassword() throws IOException {
+        shell = new CommandProcessingFixture(Options.builder().password("\u00A0").build());
+        shell.boot();
+        assertEquals(WRONG_PASSWORD, login(shell.connect(), null, ""));
     }
 }
