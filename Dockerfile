@@ -9,6 +9,8 @@ RUN useradd --system --uid 7481 huck && install -d -o huck /data
 COPY --from=build /huck/bin/coordinator /opt/huck/bin/
 COPY --from=build /huck/bin/lib /opt/huck/bin/lib
 COPY --from=build /huck/modules/coordination/target/app/lib /opt/huck/lib
+COPY --from=build /huck/LICENSE /huck/NOTICE /opt/huck/
+COPY --from=build /huck/deploy/licenses /opt/huck/licenses
 USER huck
 VOLUME /data
 EXPOSE 7481
