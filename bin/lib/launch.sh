@@ -232,9 +232,7 @@ add_class_archive() {
   fi
   release=$(readlink -f "$(command -v "$java")" 2>/dev/null) || return 0
   release=${release%/bin/java}/release
-  # An installed program's folder belongs to root, so its systemd service provides a cache directory.
   folder=$(dirname "$lib")
-  [[ -w $folder ]] || folder=${CACHE_DIRECTORY:-$folder}
   if [[ ! -f $release || ! -w $folder ]]; then
     return 0
   fi
@@ -339,11 +337,45 @@ make_class_archive() (
   find "$(dirname "$archive")" -name 'classes-*.jsa' ! -newer "$lib" -exec rm -f {} +
 )
 
+# Sets lib to a copy of the jars in the cache directory of a systemd service. A JVM opens some jars long after its start, and an
+# upgrade of the package replaces the installed jars while the node runs.
+use_cached_jars() {
+  local copy
+  copy=$CACHE_DIRECTORY/build-$(cat "$lib"/*.jar | cksum | cut -d' ' -f1)
+  if [[ ! -d $copy ]]; then
+    with_lock "$CACHE_DIRECTORY/build.lock" 60 copy_jars "$copy" || {
+      echo "$program: can't copy the jars to $CACHE_DIRECTORY; restart this node right after an upgrade" >&2
+      return 0
+    }
+  fi
+  lib=$copy/lib
+}
+
+# copy_jars FOLDER: also deletes all earlier copies but the newest, which another node may still use.
+copy_jars() {
+  local staging=$CACHE_DIRECTORY/staging newest='' old
+  [[ ! -d $1 ]] || return 0
+  for old in "$CACHE_DIRECTORY"/build-*; do
+    if [[ $old -nt $newest ]]; then
+      rm -rf "$newest"
+      newest=$old
+    else
+      rm -rf "$old"
+    fi
+  done
+  rm -rf "$staging"
+  mkdir "$staging" && cp -RL "$lib" "$staging/lib" || return
+  [[ ! -f $lib/../chronicle-jvm.args ]] || cp "$lib/../chronicle-jvm.args" "$staging" || return
+  # Without the sync, a power failure could leave a folder with the right name and empty jars.
+  sync "$staging"/lib/* "$staging/lib" "$staging" && mv "$staging" "$1"
+}
+
 # run_server MODULE_PATH_ENTRY_POINT [ARGUMENT…]: replaces this shell by a node. Runs the main class of a module in $lib with JVM
 # flags that suit a node; HUCK_JVM replaces the optional flags. HUCK_JARS is a folder with more jars.
 run_server() {
   local main=$1 version native node
   shift
+  [[ ! -w ${CACHE_DIRECTORY:-} ]] || use_cached_jars
 
   # SerialGC: it has the smallest footprint and cost per write, and several nodes may share a computer; for a state of
   #   gigabytes, whose collection would take longer than an election timeout, set HUCK_JVM to a concurrent collector.
@@ -372,6 +404,8 @@ run_server() {
   ! compgen -G "$lib/jffi-*.jar" >/dev/null || native+=,org.jnrproject.jffi
   ! compgen -G "$lib/script-lua-*.jar" >/dev/null || native+=,dev.huck.script.lua,party.iroiro.luajava.lua51
   node=("--enable-native-access=$native")
+  # The native libraries for Lua and for notifying systemd are unpacked into the temporary folder, and /tmp may be mounted noexec.
+  [[ ! -w ${CACHE_DIRECTORY:-} ]] || flags=("-Djava.io.tmpdir=$CACHE_DIRECTORY" "${flags[@]}")
   # Chronicle Queue needs access to JDK internals, and uses Unsafe memory access, about which newer JVMs warn.
   if [[ -f $lib/../chronicle-jvm.args ]] && compgen -G "$lib/log-chronicle-*.jar" >/dev/null; then
     node+=("@$lib/../chronicle-jvm.args")

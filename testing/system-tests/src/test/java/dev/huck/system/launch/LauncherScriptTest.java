@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +107,25 @@ class LauncherScriptTest {
         ScriptResult run = run(folder, List.of(root.resolve("bin/clone").toString()));
         assertEquals(0, run.code, run.err);
         assertEquals("alive\n", run.out);
+    }
+
+    @Test
+    void serviceUsesItsCacheDirectoryForJarsAndTemporaryFiles() throws Exception {
+        Path cache = Files.createDirectory(folder.resolve("cache"));
+        List<String> command = List.of(
+                "env", "CACHE_DIRECTORY=" + cache, root.resolve("bin/clone").toString());
+        run(folder, command);
+        for (int version = 1; version <= 3; version++) {
+            Files.writeString(root.resolve("example-clone/target/app/lib/raft-core-1.jar"), "version " + version);
+            List<String> arguments = run(folder, command).out.lines().toList();
+            assertTrue(arguments.contains("-Djava.io.tmpdir=" + cache), arguments::toString);
+            Path jars = Path.of(arguments.get(arguments.indexOf("--module-path") + 1));
+            assertTrue(jars.startsWith(cache), jars::toString);
+            assertEquals("version " + version, Files.readString(jars.resolve("raft-core-1.jar")));
+        }
+        try (Stream<Path> files = Files.list(cache)) {
+            assertEquals(2, files.filter(Files::isDirectory).count(), "the current copy and the previous copy");
+        }
     }
 
     @Test

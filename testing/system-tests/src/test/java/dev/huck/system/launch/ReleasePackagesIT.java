@@ -10,6 +10,10 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RequiredPrograms;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +108,13 @@ class ReleasePackagesIT {
             home = homes.findFirst().orElseThrow();
         }
         for (String file : List.of(
-                "conf/clone.conf", "share/huck.service", "share/clone.completion", "share/clone.1", "LICENSE")) {
+                "conf/clone.conf",
+                "share/huck.service",
+                "share/clone.completion",
+                "share/clone.1",
+                "LICENSE",
+                "NOTICE",
+                "licenses/Apache-2.0.txt")) {
             assertTrue(Files.size(home.resolve(file)) > 0, file);
         }
         Path link = Files.createSymbolicLink(folder.resolve("a node"), home.resolve("bin/clone"));
@@ -138,6 +148,7 @@ class ReleasePackagesIT {
         for (String script : List.of("postinst", "prerm", "postrm")) {
             run(List.of("sh", "-n", folder.resolve("scripts").resolve(script).toString()));
         }
+        assertTrue(Files.size(tree.resolve("usr/share/doc/huck/licenses/OLDAP-2.8.txt")) > 0);
         String huck = tree.resolve("usr/bin/huck").toString();
         assertTrue(run(List.of(huck, "--version")).startsWith("huck "));
         assertEquals(
@@ -154,6 +165,27 @@ class ReleasePackagesIT {
         String page = run(List.of(
                 "gzip", "-dc", tree.resolve("usr/share/man/man1/huck.1.gz").toString()));
         assertTrue(page.contains("\nUsage: huck ") && page.contains("\\-\\-check\\-config"), page);
+    }
+
+    @Test
+    void serviceKeepsServingWhenAnUpgradeRemovesItsJars() throws Exception {
+        Path tree = folder.resolve("tree that is upgraded");
+        run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
+        String cache = "CACHE_DIRECTORY=" + Files.createDirectory(folder.resolve("cache"));
+        try (ClusterProcesses cluster = new ClusterProcesses(Files.createDirectory(folder.resolve("upgraded")))) {
+            NodeProcess node = cluster.prepare(List.of())
+                    .program(List.of("env", cache, tree.resolve("usr/bin/huck").toString()))
+                    .start();
+            cluster.awaitLeader();
+            Files.move(tree.resolve("usr/share/huck/lib"), tree.resolve("usr/share/huck/replaced"));
+            // The first HTTP request makes the node search all of its jars for resources.
+            HttpResponse<String> response = HttpClient.newHttpClient()
+                    .send(
+                            HttpRequest.newBuilder(URI.create("http://" + node.address() + "/livez"))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertEquals(200, response.statusCode(), response.body());
+        }
     }
 
     @Test
