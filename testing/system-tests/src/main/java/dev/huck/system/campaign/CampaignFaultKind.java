@@ -15,6 +15,7 @@ enum CampaignFaultKind {
     KILL_ALL("kill -9 of all nodes, one right after the other"),
     PAUSE_LEADER("SIGSTOP of the leader for longer than an election takes, then SIGCONT"),
     PAUSE_FOLLOWERS("SIGSTOP and SIGCONT of as many followers as form the largest minority"),
+    PAUSE_MAJORITY("SIGSTOP of all followers while clients only read; the leader must answer no read"),
     ISOLATE_LEADER("the leader is partitioned from the other nodes, but not from clients"),
     KILL_ISOLATED_LEADER("the leader is partitioned, killed, and restarted with its unreplicated entries"),
     HALVES("a minority, with or without the leader, is partitioned from the majority"),

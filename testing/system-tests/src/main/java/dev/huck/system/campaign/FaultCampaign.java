@@ -70,6 +70,9 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
                 random -> new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind),
                 cluster,
                 cycleSeed);
+        if (kind == CampaignFaultKind.PAUSE_MAJORITY) {
+            cycle.expectNoReadsDuringFault();
+        }
         cycle.run();
         healthy = cycle.isHealthy();
         List<String> violations = new ArrayList<>(cycle.violations());

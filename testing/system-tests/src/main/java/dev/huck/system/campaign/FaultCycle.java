@@ -2,6 +2,7 @@ package dev.huck.system.campaign;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.system.campaign.RecordedOperation.CommandType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,13 +14,14 @@ public final class FaultCycle {
     private static final int CLIENTS = 6;
     private static final int MAX_FAULT_DELAY_MILLIS = 300;
 
-    private final int number;
+    private final WorkloadGenerator keys;
     private final InjectedFault.Injector injector;
     private final ClusterProcesses cluster;
     private final Random random;
     private final int size;
     private final OperationHistory history = new OperationHistory();
     private final List<String> violations = new ArrayList<>();
+    private boolean expectsNoReads;
     private boolean healthy;
     private long unavailable;
     private long longestGap;
@@ -33,16 +35,23 @@ public final class FaultCycle {
      * @param seed the seed for the random choices of the clients and the fault
      */
     public FaultCycle(int number, InjectedFault.Injector injector, ClusterProcesses cluster, long seed) {
-        this.number = number;
+        this.keys = new WorkloadGenerator("c" + number + ":");
         this.injector = injector;
         this.cluster = cluster;
         this.random = new Random(seed);
         this.size = cluster.nodes().size();
     }
 
+    /**
+     * Makes it a violation to answer a read during the fault, which must stop a majority. The clients stop writing
+     * before the fault, because an engine may reuse an earlier confirmation for as long as its commit index is unchanged.
+     */
+    void expectNoReadsDuringFault() {
+        expectsNoReads = true;
+    }
+
     public void run() throws Exception {
         List<WorkloadClient> clients = new ArrayList<>();
-        WorkloadGenerator keys = new WorkloadGenerator("c" + number + ":");
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new WorkloadClient(i, keys, cluster::nodes, history, random.nextLong()));
         }
@@ -73,8 +82,17 @@ public final class FaultCycle {
     private void injectAndRecover() throws Exception {
         awaitWrite(System.nanoTime());
         TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_FAULT_DELAY_MILLIS)); // randomizes the time of the fault
+        if (expectsNoReads) {
+            keys.setReadsOnly(true);
+            awaitReadByEveryClient(); // Now no write is in progress.
+            awaitReadByEveryClient(); // Now a read has followed the last write.
+        }
         InjectedFault fault = injector.inject(random);
         TimeUnit.MILLISECONDS.sleep(fault.holdMillis());
+        if (expectsNoReads) {
+            checkNoReadSince(fault.effectiveNanos());
+            keys.setReadsOnly(false);
+        }
         // If a majority of the nodes is still available, the cluster must accept writes before the fault is healed.
         if (fault.majorityAvailable()) {
             unavailable = awaitWrite(fault.effectiveNanos()) - fault.startNanos();
@@ -87,6 +105,31 @@ public final class FaultCycle {
         cluster.awaitCaughtUp();
         awaitWrite(System.nanoTime());
         longestGap = history.longestGapSince(fault.startNanos());
+    }
+
+    private List<RecordedOperation> answeredReadsSince(long since) {
+        return history.calls().stream()
+                .filter(call -> call.kind() == CommandType.GET && call.called() > since)
+                .toList();
+    }
+
+    private void awaitReadByEveryClient() throws Exception {
+        long since = System.nanoTime();
+        ClusterProcesses.await("a read by every client", () -> {
+            long readers = answeredReadsSince(since).stream()
+                    .map(RecordedOperation::client)
+                    .distinct()
+                    .count();
+            return readers == CLIENTS ? readers : null;
+        });
+    }
+
+    private void checkNoReadSince(long since) {
+        List<RecordedOperation> reads = answeredReadsSince(since);
+        if (!reads.isEmpty()) {
+            violations.add(reads.size() + " reads were answered without a majority, the first by "
+                    + reads.get(0).node() + ": they would be stale if the majority had elected another leader");
+        }
     }
 
     private long awaitWrite(long since) throws Exception {

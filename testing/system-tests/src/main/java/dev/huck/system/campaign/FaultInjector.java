@@ -41,6 +41,7 @@ final class FaultInjector {
             case KILL_ALL -> kill(shuffled(with(leader, others)));
             case PAUSE_LEADER -> pause(List.of(leader));
             case PAUSE_FOLLOWERS -> pause(others.subList(0, minority));
+            case PAUSE_MAJORITY -> pause(others);
             case ISOLATE_LEADER -> partition(List.of(leader), others);
             case KILL_ISOLATED_LEADER -> killIsolated(leader, others);
             case HALVES -> {
@@ -104,7 +105,8 @@ final class FaultInjector {
         for (NodeProcess node : paused) {
             node.pause();
         }
-        return new InjectedFault(begun, System.nanoTime(), randomHoldMillis(), true, () -> {
+        boolean served = 2 * paused.size() < cluster.nodes().size();
+        return new InjectedFault(begun, System.nanoTime(), randomHoldMillis(), served, () -> {
             for (NodeProcess node : paused) {
                 node.resume();
             }

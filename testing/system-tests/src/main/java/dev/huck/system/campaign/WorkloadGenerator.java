@@ -13,6 +13,7 @@ final class WorkloadGenerator {
 
     private final String prefix;
     private final AtomicLong writes = new AtomicLong();
+    private volatile boolean readsOnly;
 
     /** Uses keys with the given prefix, which must not exist in the cluster yet. */
     WorkloadGenerator(String prefix) {
@@ -26,13 +27,18 @@ final class WorkloadGenerator {
         }
     }
 
+    /** Stops or resumes the generation of writes. */
+    void setReadsOnly(boolean readsOnly) {
+        this.readsOnly = readsOnly;
+    }
+
     Request next(Random random) {
-        if (random.nextInt(4) == 0) {
+        if (!readsOnly && random.nextInt(4) == 0) {
             long number = writes.incrementAndGet();
             return new Request(CommandType.SET, prefix + "once:" + number, "" + number);
         }
         int which = random.nextInt(SHARED_KEYS);
-        boolean reads = random.nextBoolean();
+        boolean reads = readsOnly || random.nextBoolean();
         if (which < SHARED_KEYS / 2) {
             return request(reads ? CommandType.GET : CommandType.SET, "register:" + which);
         }
