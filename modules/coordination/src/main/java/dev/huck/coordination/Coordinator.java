@@ -46,7 +46,7 @@ public final class Coordinator implements Machine {
                         },
                         spec -> spec.flags("admin")
                                 .help(
-                                        "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore."));
+                                        "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config."));
         commands = table.build();
     }
 

@@ -5,18 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Restores clusters from a backup, while clients still hold tokens and change numbers that the old cluster issued after
- * the backup.
+ * Starts new clusters from a backup or from a surviving node, while clients still hold tokens and change numbers that
+ * the old cluster issued later.
  */
 class BackupTest {
     @RegisterExtension
@@ -40,12 +44,16 @@ class BackupTest {
         return client.send(name, arguments).toCompletableFuture().join();
     }
 
+    private Options.Builder options(String directory) {
+        return Options.builder().address("127.0.0.1:0").directory(folder.resolve(directory));
+    }
+
     private IssuedNumbers restored(Path backup, String directory, IssuedNumbers before) throws InterruptedException {
-        Options options = Options.builder()
-                .address("127.0.0.1:0")
-                .directory(folder.resolve(directory))
-                .restore(backup)
-                .build();
+        return assertContinuesAfter(before, options(directory).restore(backup).build());
+    }
+
+    private static IssuedNumbers assertContinuesAfter(IssuedNumbers before, Options options)
+            throws InterruptedException {
         try (Node node = Node.open(options, Coordinator::new);
                 Client client = node.client()) {
             assertTrue(node.awaitLeader(Duration.ofSeconds(30)).isPresent());
@@ -72,6 +80,33 @@ class BackupTest {
             ask(client, "LOCK", "RELEASE", "/job", first.token);
             IssuedNumbers last = IssuedNumbers.by(client);
             restored(backup, "second", restored(backup, "first", last));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("ci")
+    void forcedClusterNeverReusesTokenOrChangeNumberAndEndsSessionsOnlyOnce(boolean hasSnapshot) throws Exception {
+        Options survivor = options("survivor").build();
+        try (Node node = Node.open(survivor, Coordinator::new);
+                Client client = node.client()) {
+            assertTrue(node.awaitLeader(Duration.ofSeconds(30)).isPresent());
+            IssuedNumbers.by(client);
+            if (hasSnapshot) {
+                node.snapshot().toCompletableFuture().join();
+            }
+        }
+        try (NodeDirectory directory = NodeDirectory.open(survivor.directory())) {
+            directory.forceConfiguration().carryOut();
+        }
+        IssuedNumbers byLostMajority = new IssuedNumbers(1_000, 1_000);
+        IssuedNumbers after = assertContinuesAfter(byLostMajority, survivor);
+
+        try (Node node = Node.open(survivor, Coordinator::new);
+                Client client = node.client()) {
+            assertTrue(node.awaitLeader(Duration.ofSeconds(30)).isPresent());
+            String lock = CoordinatorShell.text(ask(client, "LOCK", "GET", "/job"));
+            assertTrue(lock.contains("" + after.token), "the lock survives a later restart: " + lock);
         }
     }
 }

@@ -88,6 +88,10 @@ public interface Machine {
      * know about. Use this command to revoke such grants, or to make sure that no number is issued twice. Called on an
      * instance that has loaded the backup.
      *
+     * <p>The command also runs after {@link NodeDirectory#forceConfiguration}, following the surviving node's last
+     * entry. This method is then called on an instance that has loaded only the newest snapshot, if there is one. So
+     * let the command read the state when it runs, and do not put values of the state into its arguments.
+     *
      * @return a write command of this state machine; empty, the default, for none
      */
     default Optional<Command> afterBackup() {

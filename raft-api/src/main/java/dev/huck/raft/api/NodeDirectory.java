@@ -70,7 +70,7 @@ public interface NodeDirectory extends AutoCloseable {
     /**
      * Plans to make this node the only voter of a new cluster. For disaster recovery, when a majority of the old
      * cluster is permanently lost. The new cluster gets a new id, so members of the old cluster can't interfere if they
-     * come back.
+     * come back. The node's next start runs the command of {@link Machine#afterBackup} before any client's command.
      *
      * @return the change, not yet carried out
      * @throws HuckException.StartFailed if the node never belonged to a cluster, or its log is damaged

@@ -60,8 +60,8 @@ public interface CoordinatorFeature {
     void restore(DataInput in) throws IOException;
 
     /**
-     * Called once in a cluster that was restored from a backup. The old cluster may have continued after the backup was
-     * taken, and its clients may still hold tokens and change numbers from that time. The feature must never reuse
+     * Called once in a cluster that was restored from a backup, or forced from one surviving node. The old cluster may
+     * have continued, and its clients may still hold tokens and change numbers from that time. The feature must never reuse
      * those numbers, here or in another cluster restored from the same backup. Replicated time is larger than all of
      * them.
      *

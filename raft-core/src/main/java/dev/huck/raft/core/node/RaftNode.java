@@ -11,6 +11,7 @@ import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.offline.BackupRestorer;
+import dev.huck.raft.core.offline.ForcedClusterMarker;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -81,6 +82,8 @@ public final class RaftNode extends AbstractNode {
                     () -> machines.get().versions(),
                     environment.wallNanos());
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
+            ForcedClusterMarker.appendFirstCommandIfMarked(
+                    environment, opened.log, snapshots, record.storeId(), machines);
             RaftNode node = new RaftNode(environment, options, machines, opened, record, snapshots);
             node.start();
             return node;

@@ -234,6 +234,7 @@ final class ForceNewCluster implements DirectoryChange {
                 } else {
                     salvage(environment, kept);
                 }
+                ForcedClusterMarker.create(environment.disk());
                 try (OfflineRecovery log = OfflineRecovery.begin(environment, file)) {
                     append(environment, log);
                 }

@@ -295,7 +295,7 @@ public final class StartupLogRecovery implements AutoCloseable {
     }
 
     /** Syncs the log. A failure is recorded, as the next sync may succeed although the data never reached the disk. */
-    void sync() throws IOException {
+    public void sync() throws IOException {
         try {
             store().sync();
         } catch (CorruptLogException e) {

@@ -1,0 +1,112 @@
+package dev.huck.raft.core.offline;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The empty file {@code node.forced}, which makes the first start after {@link ForceNewCluster} append the command of
+ * {@link Machine#afterBackup} to the log. The offline tool can't append that command, as it has no state machine.
+ */
+public final class ForcedClusterMarker {
+    private static final String NAME = "node.forced";
+
+    private ForcedClusterMarker() {}
+
+    static void create(Disk disk) throws IOException {
+        try (Disk.File file = disk.open(NAME)) {
+            file.force();
+        }
+        disk.forceFolder("");
+    }
+
+    /**
+     * If the marker exists, appends the state machine's first command after the forced configuration, and then deletes
+     * the marker. A start that follows a crash between the two steps appends nothing, because the log no longer ends
+     * with that configuration.
+     *
+     * @param log the log of a node that has not started yet
+     * @param storeId the id of this node's directory
+     * @param machines creates new state machines
+     * @throws HuckException.StartFailed if the state machine can't read the newest snapshot
+     * @throws IOException if the disk failed
+     */
+    public static void appendFirstCommandIfMarked(
+            NodeEnvironment environment,
+            StartupLogRecovery log,
+            SnapshotStore snapshots,
+            long storeId,
+            Supplier<? extends Machine> machines)
+            throws IOException {
+        Disk disk = environment.disk();
+        if (!disk.list("").contains(NAME)) {
+            return;
+        }
+        LogEntry forced = lastEntry(log.store())
+                .filter(entry -> namesOnlyMember(entry, storeId))
+                .orElse(null);
+        Command first = forced == null
+                ? null
+                : loadNewestSnapshot(snapshots, machines).afterBackup().orElse(null);
+        if (forced != null && first != null) {
+            long stamp = Math.max(environment.wallNanos(), LogEntryCodec.stamp(forced.payload()) + 1);
+            byte[] payload = LogEntryCodec.commands(stamp, environment.random().nextLong(), List.of(first));
+            log.store().append(List.of(new LogEntry(forced.index() + 1, forced.term(), payload)));
+        }
+        log.sync();
+        disk.delete(NAME);
+        disk.forceFolder("");
+    }
+
+    private static Optional<LogEntry> lastEntry(LogStore store) throws IOException {
+        List<LogEntry> entries = new ArrayList<>();
+        if (store.last().index() > store.base().index()) {
+            store.read(store.last().index(), entries::add);
+        }
+        return entries.stream().findFirst();
+    }
+
+    private static boolean namesOnlyMember(LogEntry entry, long storeId) {
+        return LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION
+                && LogEntryCodec.configuration(entry.index(), entry.payload()).members().stream()
+                        .map(Member::storeId)
+                        .toList()
+                        .equals(List.of(storeId));
+    }
+
+    /** Returns a state machine that has loaded the newest intact snapshot; an empty one if there is no snapshot. */
+    private static Machine loadNewestSnapshot(SnapshotStore snapshots, Supplier<? extends Machine> machines) {
+        for (SnapshotInfo info : snapshots.all()) {
+            Machine machine = machines.get();
+            try {
+                snapshots.restore(info, in -> {
+                    ReplicatedClientState.read(in);
+                    machine.restore(in);
+                });
+                return machine;
+            } catch (CorruptSnapshotException e) {
+                // Try the previous snapshot. The rest of the start reports the damage, and sets the file aside.
+            } catch (IOException | RuntimeException e) {
+                throw new HuckException.StartFailed(
+                        "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
+            }
+        }
+        return machines.get();
+    }
+}
