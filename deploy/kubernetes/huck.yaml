@@ -46,7 +46,13 @@ spec:
             - {name: HUCK_AUTH, valueFrom: {secretKeyRef: {name: huck, key: auth}}}
             - {name: HUCK_PEER_SECRET, valueFrom: {secretKeyRef: {name: huck, key: peers}}}
             - {name: HUCK_HTTP_NAMES, value: "huck-clients.default.svc,huck-clients.default.svc.cluster.local"}
+            - {name: JAVA_TOOL_OPTIONS, value: "-XX:MaxRAMPercentage=50"}
           ports: [{name: huck, containerPort: 7481}]
+          # There is no CPU limit, because a throttled leader misses its heartbeats.
+          resources:
+            requests: {cpu: 500m, memory: 2Gi}
+            limits: {memory: 2Gi}
+          startupProbe: {httpGet: {path: /livez, port: huck}, periodSeconds: 2, failureThreshold: 900}
           livenessProbe: {httpGet: {path: /livez, port: huck}, periodSeconds: 10, failureThreshold: 6}
           readinessProbe: {httpGet: {path: "/readyz?noleader", port: huck}, periodSeconds: 2}
           volumeMounts: [{name: data, mountPath: /data}]

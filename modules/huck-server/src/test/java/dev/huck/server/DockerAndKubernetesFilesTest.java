@@ -103,17 +103,46 @@ class DockerAndKubernetesFilesTest {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
-    @Test
-    void kubernetesPodsExpectAsManyNodesAsThereAreReplicas() throws IOException {
+    private static Map<String, Object> statefulSetSpec() throws IOException {
         String yaml = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
         Map<String, Object> set = StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
                 .map(DockerAndKubernetesFilesTest::map)
                 .filter(each -> each.get("kind").equals("StatefulSet"))
                 .findFirst()
                 .orElseThrow();
-        Map<String, Object> spec = map(set.get("spec"));
+        return map(set.get("spec"));
+    }
+
+    private static Map<String, Object> container(Map<String, Object> spec) {
         Map<String, Object> pod = map(map(spec.get("template")).get("spec"));
-        Map<String, Object> container = map(list(pod.get("containers")).get(0));
+        return map(list(pod.get("containers")).get(0));
+    }
+
+    @Test
+    void kubernetesPodsReserveTheirMemoryAndHaveTimeToLoadTheirData() throws IOException {
+        Map<String, Object> container = container(statefulSetSpec());
+        Map<String, Object> requests = map(map(container.get("resources")).get("requests"));
+        assertTrue(requests.containsKey("cpu") && requests.containsKey("memory"), requests.toString());
+        assertEquals(
+                Map.of("memory", requests.get("memory")),
+                map(container.get("resources")).get("limits"));
+        Map<String, Object> startup = map(container.get("startupProbe"));
+        assertEquals(map(container.get("livenessProbe")).get("httpGet"), startup.get("httpGet"));
+        assertEquals(30 * 60, (int) startup.get("periodSeconds") * (int) startup.get("failureThreshold"));
+    }
+
+    /** Grafana's shortest rate window is four times its default scrape interval of 15 seconds. */
+    @Test
+    void prometheusScrapesAsOftenAsGrafanaAssumes() throws IOException {
+        Map<String, Object> config =
+                map(new Yaml().load(Files.readString(PROJECT.resolve("deploy/prometheus/prometheus.yml"))));
+        assertEquals("15s", map(list(config.get("scrape_configs")).get(0)).get("scrape_interval"));
+    }
+
+    @Test
+    void kubernetesPodsExpectAsManyNodesAsThereAreReplicas() throws IOException {
+        Map<String, Object> spec = statefulSetSpec();
+        Map<String, Object> container = container(spec);
         Map<String, String> environment = new TreeMap<>();
         for (Object each : list(container.get("env"))) {
             Map<String, Object> variable = map(each);

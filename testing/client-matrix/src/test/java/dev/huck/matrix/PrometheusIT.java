@@ -76,7 +76,7 @@ class PrometheusIT {
         assertEquals(-1, config.indexOf(":748"), config);
         Files.writeString(
                 folder.resolve("prometheus.yml"),
-                "global: {scrape_interval: 1s, evaluation_interval: 500ms}\n" + config);
+                "global: {evaluation_interval: 500ms}\n" + config.replace("interval: 15s", "interval: 1s"));
         Files.writeString(
                 folder.resolve("alerts.yml"),
                 Files.readString(DEPLOY.resolve("prometheus/alerts.yml")).replaceAll("for: \\d+m", "for: 0s"));
