@@ -84,6 +84,20 @@ tests:
           - labels: '{alertname="HuckNodeDown"}'
             value: 1
 
+  - name: snapshots that keep failing, beside one failure that is soon over
+    interval: 1m
+    input_series:
+      - series: huck_snapshots_failing{instance="a"}
+        values: 0 1x10
+      - series: huck_snapshots_failing{instance="b"}
+        values: 0 1 0x9
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HuckSnapshotsFail", alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+
   - name: a disk that fills up, beside one with room
     interval: 10m
     input_series:

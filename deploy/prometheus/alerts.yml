@@ -98,6 +98,14 @@ groups:
           summary: "the disk of {{ $labels.instance }} is full, or will be within a day"
           description: "A node that can't write stops. Snapshots shorten the log: RAFT SNAPSHOT NOW."
 
+      - alert: HuckSnapshotsFail
+        expr: huck_snapshots_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can't take snapshots"
+          description: "The log grows until the disk is full. http://{{ $labels.instance }}/readyz shows the reason; SAVE tries again."
+
       - alert: HuckStatesDiffer
         expr: increase(huck_divergences_total[1h]) > 0
         labels: {severity: critical}

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
  * fail with {@code CLUSTERDOWN}. Use {@link ExactlyOnceClient} for safe retries.
  *
  * <p>Thread-safe. Returned stages are completed on one of the node's threads, so dependent actions must not block.
+ * There, {@code join} and {@code get} on an incomplete stage of the same node throw {@link IllegalStateException}.
  */
 public interface Client extends AutoCloseable {
 

@@ -4,6 +4,8 @@ import dev.huck.raft.api.Answer.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * machine error that starts with one of Huck's error codes is mistaken for an error of Huck itself.
  *
  * <p><b>Threading.</b> Thread-safe; concurrent calls are executed one after the other. Methods block, so do not call
- * them on a node's threads.
+ * them on a node's threads; with a client of that node, they throw {@link IllegalStateException} there.
  */
 public final class ExactlyOnceClient implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -244,10 +246,22 @@ public final class ExactlyOnceClient implements AutoCloseable {
 
         private Answer ask(Client open, Command command) {
             long left = Math.max(1, Math.min(MAX_ATTEMPT_NANOS, deadline - System.nanoTime()));
+            CompletableFuture<Answer> answer;
             try {
-                return open.ask(command).toCompletableFuture().get(left, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException | ExecutionException | RuntimeException e) {
+                answer = open.ask(command).toCompletableFuture();
+            } catch (RuntimeException e) {
                 return NO_REPLY;
+            }
+            try {
+                return answer.get(left, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException | CancellationException e) {
+                return NO_REPLY;
+            } catch (IllegalStateException deadlock) {
+                // The command was sent, and must not take effect after a later command.
+                sessionToClose = session == 0 ? sessionToClose : session;
+                session = 0;
+                disconnect();
+                throw deadlock;
             } catch (InterruptedException e) {
                 interrupted = true;
                 Thread.currentThread().interrupt();

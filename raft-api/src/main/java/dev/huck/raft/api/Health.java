@@ -14,6 +14,18 @@ public record Health(List<Check> checks) {
      */
     public static final String LEADER = "leader";
 
+    /**
+     * The name of the check that no listener or callback blocks the node's threads. If this check keeps failing, the
+     * node needs a restart.
+     */
+    public static final String THREADS = "threads";
+
+    /**
+     * The name of the check that the last snapshot did not fail. Without snapshots the log grows until the disk is
+     * full. The node serves clients until then, so this check does not count for {@link #isReady}.
+     */
+    public static final String SNAPSHOTS = "snapshots";
+
     /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);
@@ -31,10 +43,20 @@ public record Health(List<Check> checks) {
     /**
      * Whether clients should be sent to this node.
      *
-     * @return whether all checks have passed
+     * @return whether all checks other than {@link #SNAPSHOTS} have passed
      */
     public boolean isReady() {
-        return checks.stream().allMatch(Check::passed);
+        return without(SNAPSHOTS).checks.stream().allMatch(Check::passed);
+    }
+
+    /**
+     * Whether the named check has failed.
+     *
+     * @param name the check's name, such as {@link #THREADS}
+     * @return false if the check has passed, or if this report has no such check
+     */
+    public boolean hasFailed(String name) {
+        return checks.stream().anyMatch(check -> check.name().equals(name) && !check.passed());
     }
 
     /**

@@ -9,7 +9,7 @@ public interface MessageListener {
      *
      * <p><b>Threading.</b> Called on the state machine's thread: commands wait until this method returns, so pass slow
      * work to another thread. By the time this method returns, reads on this node see the write that published the
-     * message.
+     * message. Waiting here for a reply of this node throws {@link IllegalStateException}.
      *
      * @param message the message, which must not be modified
      */

@@ -242,6 +242,7 @@ public interface Node extends AutoCloseable {
      *
      * @throws InterruptedException when interrupted
      * @throws HuckException if the node stopped because of a failure
+     * @throws IllegalStateException if called on a thread that the node needs to stop
      */
     void awaitClose() throws InterruptedException;
 
@@ -257,7 +258,11 @@ public interface Node extends AutoCloseable {
         throw new UnsupportedOperationException("this engine does not pass messages on inside the process");
     }
 
-    /** Transfers leadership if this node is the leader, completes pending work and stops. Idempotent. */
+    /**
+     * Transfers leadership if this node is the leader, completes pending work and stops. Idempotent. In a
+     * {@link MessageListener} or a callback on one of the node's threads, this method returns before the node has
+     * stopped.
+     */
     @Override
     void close();
 }

@@ -20,7 +20,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Implements Huck's cluster status and administration interface on top of Ratis. Thread-safe. */
@@ -31,6 +33,7 @@ final class RatisClusterAdmin implements ClusterAdmin {
     private @Nullable RatisComponents parts;
     private volatile boolean stopping;
     private volatile boolean stopped;
+    private volatile long catchUpIndex = Long.MAX_VALUE;
 
     RatisClusterAdmin(ProcessResources host, NodeIdentityFile folder, SnapshotStore snapshots) {
         this.host = host;
@@ -123,6 +126,41 @@ final class RatisClusterAdmin implements ClusterAdmin {
         }
         progress.put(folder.name().store(), OptionalLong.of(applied));
         return progress;
+    }
+
+    @Override
+    public long catchUpIndex() {
+        if (catchUpIndex == Long.MAX_VALUE) {
+            long committed = leaderCommitIndex();
+            if (committed > 0) {
+                catchUpIndex = committed;
+            }
+        }
+        return catchUpIndex;
+    }
+
+    @Override
+    public long leaderCommitIndex() {
+        return parts == null || stopped
+                ? 0
+                : parts.ratis()
+                        .queryDivision(RatisClusterAdmin::leaderCommitIndex)
+                        .orElse(0L);
+    }
+
+    /** Returns 0 until this node has committed an entry of the leader's term: a new leader's index may be too low. */
+    private static long leaderCommitIndex(Division division) {
+        long own = division.getRaftLog().getLastCommittedIndex();
+        TermIndex entry = own < 0 ? null : division.getRaftLog().getTermIndex(own);
+        if (entry != null && entry.getTerm() != division.getInfo().getCurrentTerm()) {
+            return 0;
+        }
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        return division.getCommitInfos().stream()
+                .filter(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(leader))
+                .mapToLong(info -> info.getCommitIndex() + 1)
+                .findFirst()
+                .orElse(0);
     }
 
     @Override

@@ -68,6 +68,31 @@ public interface ClusterAdmin {
         return "";
     }
 
+    /**
+     * Returns the first commit index that this node has learned from a leader since its start. The node has caught up
+     * once it has applied that index.
+     *
+     * @return the index; {@link Long#MAX_VALUE} while it is unknown
+     */
+    default long catchUpIndex() {
+        return 0;
+    }
+
+    /** Returns the commit index that a leader last announced, which may be beyond this node's log; 0 if unknown. */
+    default long leaderCommitIndex() {
+        return 0;
+    }
+
+    /** Returns for how many nanoseconds the event loop has been running its current batch; 0 if unknown. */
+    default long eventLoopStalledNanos() {
+        return 0;
+    }
+
+    /** Returns for how many nanoseconds the log's pending writes have made no progress; 0 if unknown. */
+    default long diskStalledNanos() {
+        return 0;
+    }
+
     /** Returns the node's counters; see {@link dev.huck.raft.api.Node#metrics}. */
     Map<String, Long> metrics();
 

@@ -81,6 +81,11 @@ public interface Replicator {
     /** Asks the leader for its commit index. The answer, if any, arrives through {@link ReplicatedMachine#onCommitIndexConfirmed}. */
     void requestCommitIndex();
 
+    /** Whether the caller runs on the engine's event loop, which every write needs. */
+    default boolean isOnEventLoop() {
+        return false;
+    }
+
     // ---- notifications from the state machine
 
     /**

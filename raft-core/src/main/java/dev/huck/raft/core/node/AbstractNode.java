@@ -10,6 +10,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
@@ -149,45 +150,54 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public List<Metric> measurements() {
         return new MetricsCatalog(host().metrics(), cluster(), clients().counters(), host().transport())
-                .read(health().isReady());
+                .read(health());
     }
 
     @Override
     public Health health() {
-        return ReadinessCheck.of(cluster(), clients().outOfServiceError());
+        return ReadinessCheck.of(cluster(), clients().runner());
     }
 
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {
-        return cluster().changeMembers(change);
+        return checked(cluster().changeMembers(change));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return cluster().transferLeadership("");
+        return checked(cluster().transferLeadership(""));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(String idOrAddress) {
         return idOrAddress.isEmpty()
                 ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
-                : cluster().transferLeadership(idOrAddress);
+                : checked(cluster().transferLeadership(idOrAddress));
     }
 
     @Override
     public CompletionStage<Long> snapshot() {
-        return cluster().snapshot();
+        return DeadlockCheckedFuture.of(cluster().snapshot(), clients().runner()::isOnEngineThread);
     }
 
     @Override
     public CompletionStage<Void> shrinkLog() {
-        return cluster().shrinkLog();
+        return checked(cluster().shrinkLog());
+    }
+
+    /** Returns a copy of a stage that the event loop completes; the event loop itself can't wait for the copy. */
+    protected final <T> CompletionStage<T> checked(CompletionStage<T> stage) {
+        return DeadlockCheckedFuture.of(stage, clients().runner()::isOnEventLoop);
     }
 
     // ---- stopping
 
     @Override
     public void awaitClose() throws InterruptedException {
+        if (clients().runner().isOnEngineThread()) {
+            throw new IllegalStateException("a listener or callback can't call awaitClose(), because the node needs the"
+                    + " thread " + Thread.currentThread().getName() + " to stop: wait on another thread");
+        }
         HuckException problem = awaitEnd();
         if (problem != null) {
             throw problem;
@@ -200,6 +210,9 @@ public abstract class AbstractNode implements Node, Gateway {
             shutdown();
         } catch (OutOfMemoryError e) {
             fail(e);
+        }
+        if (clients().runner().isOnEngineThread()) {
+            return; // The node needs this thread to stop.
         }
         boolean interrupted = false;
         while (true) {

@@ -100,7 +100,17 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
     public Runnable listen(String channel, MessageListener listener) {
-        return context().pubSub().listen(channel, listener);
+        return context().pubSub().listen(channel, new MessageListener() {
+            @Override
+            public void received(byte[] message) {
+                runner().runCallback(() -> listener.received(message));
+            }
+
+            @Override
+            public void missed() {
+                runner().runCallback(listener::missed);
+            }
+        });
     }
 
     /** Whether the given credentials permit a command. */
@@ -115,12 +125,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return context().counters();
     }
 
-    /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
-    @Nullable
-    public String outOfServiceError() {
-        return runner().outOfServiceError();
-    }
-
     ReplicatedClientState replicatedClients() {
         return wiring().replicatedClients();
     }
@@ -129,7 +133,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return wiring().context();
     }
 
-    private StateMachineRunner runner() {
+    StateMachineRunner runner() {
         return wiring().runner();
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.api.Health;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
@@ -137,7 +138,11 @@ public final class MetricsCatalog {
                     "Free space on the disk of the node's directory.",
                     now -> now.count("disk_free_bytes")),
             // health
-            gauge("ready", "Whether this node is ready for clients, as /readyz reports.", now -> flag(now.ready)),
+            gauge("ready", "Whether this node is ready for clients, as /readyz reports.", now -> flag(now.health.isReady())),
+            gauge(
+                    "snapshots_failing",
+                    "Whether this node's last attempt to take a snapshot failed.",
+                    now -> flag(now.health.hasFailed(Health.SNAPSHOTS))),
             counter(
                     "machine_failures",
                     "How often the state machine failed and had to be rebuilt.",
@@ -177,7 +182,7 @@ public final class MetricsCatalog {
             Transport transport,
             NodeStatus status,
             Map<String, Long> counts,
-            boolean ready) {
+            Health health) {
 
         boolean isLeader() {
             return status.role() == Role.LEADER;
@@ -230,9 +235,9 @@ public final class MetricsCatalog {
     }
 
     /** Returns the current values of all metrics. Thread-safe. */
-    public List<Metric> read(boolean ready) {
+    public List<Metric> read(Health health) {
         MetricSources now =
-                new MetricSources(metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), ready);
+                new MetricSources(metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), health);
         return ALL.stream()
                 .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
                 .toList();

@@ -214,7 +214,7 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public CompletionStage<Optional<MemberReport>> report(String address) {
-        return loop.cluster().report(address);
+        return checked(loop.cluster().report(address));
     }
 
     @Override
@@ -224,7 +224,7 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return loop.cluster().transferLeadership();
+        return checked(loop.cluster().transferLeadership());
     }
 
     @Override

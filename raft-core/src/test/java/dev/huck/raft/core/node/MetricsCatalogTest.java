@@ -135,7 +135,7 @@ class MetricsCatalogTest {
         assertEquals(List.of(), samples("peer_up"));
         assertTrue(node.health().isReady(), node.health().toString());
         assertEquals(
-                List.of("node", "cluster", Health.LEADER, "log", "machine"),
+                List.of("node", "cluster", Health.LEADER, "log", "machine", Health.THREADS, Health.SNAPSHOTS),
                 node.health().checks().stream().map(Health.Check::name).toList());
     }
 

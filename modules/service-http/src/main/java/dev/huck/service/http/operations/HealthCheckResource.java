@@ -26,10 +26,13 @@ final class HealthCheckResource implements Resource {
         this.check = check;
     }
 
-    /** Returns the liveness check, which fails only when the node has stopped and needs a restart. */
+    /** Returns the liveness check, which fails only when the node has stopped or is blocked, and needs a restart. */
     static HealthCheckResource live() {
         return new HealthCheckResource(
-                "alive", "stopped", request -> request.node().status().role() != Role.SHUTDOWN);
+                "alive",
+                "stopped",
+                request -> request.node().status().role() != Role.SHUTDOWN
+                        && !request.node().health().hasFailed(Health.THREADS));
     }
 
     /** Returns the readiness check, which tells whether clients should be sent to the node. */

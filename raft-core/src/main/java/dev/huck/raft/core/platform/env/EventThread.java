@@ -19,6 +19,11 @@ public interface EventThread {
      */
     Timer schedule(long delayNanos, Runnable task);
 
+    /** Whether the caller runs on this thread. Always false in the simulator, in which no caller can block. */
+    default boolean isCurrent() {
+        return false;
+    }
+
     /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for that. */
     void close();
 

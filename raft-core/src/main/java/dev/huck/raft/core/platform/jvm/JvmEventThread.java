@@ -77,8 +77,13 @@ public final class JvmEventThread implements EventThread {
         };
     }
 
+    @Override
+    public boolean isCurrent() {
+        return Thread.currentThread() == thread;
+    }
+
     private void onThread(Runnable change) {
-        if (Thread.currentThread() == thread) {
+        if (isCurrent()) {
             change.run();
         } else {
             execute(change);

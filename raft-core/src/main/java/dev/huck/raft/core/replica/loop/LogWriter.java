@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowSyncJfrEvent;
 import dev.huck.raft.core.platform.storage.NodeFile;

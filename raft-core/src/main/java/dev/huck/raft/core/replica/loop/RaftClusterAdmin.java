@@ -54,6 +54,26 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     }
 
     @Override
+    public long catchUpIndex() {
+        return group.observer.catchUp().catchUpIndex();
+    }
+
+    @Override
+    public long leaderCommitIndex() {
+        return group.observer.catchUp().leaderCommitIndex();
+    }
+
+    @Override
+    public long eventLoopStalledNanos() {
+        return loop.stalledNanos();
+    }
+
+    @Override
+    public long diskStalledNanos() {
+        return group.writer.stalledNanos();
+    }
+
+    @Override
     public Map<String, String> stats() {
         RaftStatusView view = loop.view();
         long diverged = group.observer.divergence().ownDivergenceIndex();

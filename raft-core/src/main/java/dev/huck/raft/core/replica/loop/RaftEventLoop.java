@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -48,6 +49,7 @@ public final class RaftEventLoop {
     private final RaftGroupComponents group;
     private final Raft raft;
     private final EffectExecutor effects;
+    private final StallTimer stallTimer = new StallTimer();
 
     private volatile RaftStatusView view;
     private volatile boolean stopped;
@@ -132,6 +134,14 @@ public final class RaftEventLoop {
         return stopped;
     }
 
+    boolean isCurrentThread() {
+        return thread.isCurrent();
+    }
+
+    long stalledNanos() {
+        return stallTimer.stalledNanos(environment.nanoTime());
+    }
+
     public Raft raft() {
         return raft;
     }
@@ -209,11 +219,14 @@ public final class RaftEventLoop {
         if (stopped || broken) {
             return;
         }
+        stallTimer.added(environment.nanoTime());
         try {
             work.run();
         } catch (Throwable e) {
             broken = true;
             group.failed.accept(DataLossErrors.explain(e));
+        } finally {
+            stallTimer.done(1, environment.nanoTime());
         }
     }
 
@@ -255,6 +268,7 @@ public final class RaftEventLoop {
         if (group.invariants != null) {
             group.invariants.checkAfter(wanted);
         }
+        group.observer.catchUp().update(raft);
         // Publish the status before any message is sent: if this iteration gave up the lease, readers must learn that
         // before the next leader does.
         view = RaftStatusView.of(raft);

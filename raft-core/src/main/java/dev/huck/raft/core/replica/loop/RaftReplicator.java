@@ -86,6 +86,11 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public boolean isOnEventLoop() {
+        return loop.isCurrentThread();
+    }
+
+    @Override
     public void applied(long index) {
         group.mailbox.post(new RaftEvent.Applied(index));
     }

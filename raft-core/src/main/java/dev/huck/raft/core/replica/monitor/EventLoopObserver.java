@@ -41,6 +41,7 @@ public final class EventLoopObserver {
     private final DivergenceReporter divergence;
     private final CommitLatencyTracker commits;
     private final HeartbeatRoundTripTracker roundTrips;
+    private final CatchUpTracker catchUp = new CatchUpTracker();
     private long lastLeader;
     /**
      * The commit index at the last iteration; negative before the first iteration, so that entries committed before the
@@ -78,6 +79,11 @@ public final class EventLoopObserver {
         return divergence;
     }
 
+    /** Returns the tracker of the leader's commit index. */
+    public CatchUpTracker catchUp() {
+        return catchUp;
+    }
+
     public void started(DataLossCause loss, List<NodeEvent> found) {
         found.forEach(events::publish);
         if (loss != DataLossCause.NONE) {
@@ -97,6 +103,9 @@ public final class EventLoopObserver {
             watchdog.onMessage(from, now);
             if (from == leader) {
                 contactAt = now;
+                if (received.message() instanceof RaftMessage.Append append) {
+                    catchUp.onAppendFromLeader(append);
+                }
             }
             if (received.message() instanceof RaftMessage.AppendReply reply) {
                 roundTrips.received(reply, now);

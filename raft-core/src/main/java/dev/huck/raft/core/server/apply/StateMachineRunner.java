@@ -20,6 +20,7 @@ import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
@@ -101,6 +102,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final EntryApplier entries;
     private final UndeliveredPopRestorer elementRestorer;
     private final OutOfMemoryWriteGuard heap;
+    private final NodeEnvironment environment;
+    private final ReadBarrier readBarrier;
+    private final StallTimer batchTimer = new StallTimer();
+    private final StallTimer callbackTimer = new StallTimer();
     /** Whether the applied position has changed in the current batch. */
     private boolean positionChanged;
 
@@ -144,6 +149,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.snapshotThread = env.newThread("snapshots");
         this.thread = env.newThread("machine");
         this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
+        this.environment = env;
         this.options = options;
         this.state = state;
         this.clients = clients;
@@ -175,6 +181,12 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 options,
                 shared.digestChannel().self());
         ReadExecutor reads = new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, options);
+        this.readBarrier = new ReadBarrier(
+                env,
+                thread,
+                reads.staleness(),
+                replicator,
+                options.requestTimeout().toNanos());
         this.replyScheduler = new ReplyScheduler(
                 state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks);
 
@@ -274,7 +286,51 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void checkForStuckCommand(long now) {
-        entries.stuckCommandDetector().check(now);
+        entries.stuckCommandDetector().check(now, callbackTimer.stalledNanos(now));
+    }
+
+    /** Whether the caller runs on the state machine thread or on the event loop, which commands need. */
+    public boolean isOnEngineThread() {
+        return thread.isCurrent() || replicator.isOnEventLoop();
+    }
+
+    /** Whether the caller runs on the engine's event loop. */
+    public boolean isOnEventLoop() {
+        return replicator.isOnEventLoop();
+    }
+
+    /** Runs a listener or callback of the application at once, and times it if it occupies the state machine thread. */
+    public void runCallback(Runnable callback) {
+        if (!thread.isCurrent()) {
+            callback.run();
+            return;
+        }
+        callbackTimer.added(environment.nanoTime());
+        try {
+            callback.run();
+        } finally {
+            callbackTimer.done(1, environment.nanoTime());
+        }
+    }
+
+    /** Returns for how many nanoseconds the state machine thread has been running its current batch. Thread-safe. */
+    public long stalledNanos() {
+        return batchTimer.stalledNanos(environment.nanoTime());
+    }
+
+    /** Returns for how many nanoseconds the current listener or callback has been running. Thread-safe. */
+    public long callbackStalledNanos() {
+        return callbackTimer.stalledNanos(environment.nanoTime());
+    }
+
+    /** Returns why the last snapshot failed; null if it did not fail. Thread-safe. */
+    public @Nullable String snapshotFailure() {
+        return snapshots.lastFailure();
+    }
+
+    /** Returns a stage that completes when the state has all writes that were acknowledged before. Thread-safe. */
+    public CompletionStage<Void> readBarrier() {
+        return readBarrier.pass();
     }
 
     /** Returns the time that a command would get if this node wrote it to the log now; see {@link ReplicatedTimeTickScheduler#now}. */
@@ -502,6 +558,15 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     private void runBatch(List<Runnable> tasks) {
+        batchTimer.added(environment.nanoTime());
+        try {
+            runTasksAndReply(tasks);
+        } finally {
+            batchTimer.done(1, environment.nanoTime());
+        }
+    }
+
+    private void runTasksAndReply(List<Runnable> tasks) {
         tasks.forEach(Runnable::run);
         if (positionChanged) { // Publish the index before the replies, so that a client's next request finds its write
             // applied.

@@ -11,9 +11,11 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.StuckCommandDetector;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether this node can serve clients, and implements {@code RAFT READY} for load balancers that can't use HTTP.
@@ -26,6 +28,8 @@ public final class ReadinessCheck {
      */
     private static final long MAX_APPLY_LAG = 5_000;
 
+    private static final String FOR_TOO_LONG = " for over " + StuckCommandDetector.STUCK_AFTER_SECONDS + " s";
+
     private ReadinessCheck() {}
 
     static void declare(ClusterAdmin cluster, CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -37,8 +41,7 @@ public final class ReadinessCheck {
                                 "[NOLEADER]"),
                 (client, command) -> {
                     boolean noLeader = isWithoutLeader(command);
-                    String suspect = client.runner().outOfServiceError();
-                    client.answer(reply -> answer(of(cluster, suspect), noLeader, reply), command);
+                    client.answer(reply -> answer(of(cluster, client.runner()), noLeader, reply), command);
                 });
     }
 
@@ -62,36 +65,71 @@ public final class ReadinessCheck {
         }
     }
 
-    /**
-     * Runs all readiness checks: node, cluster, leader, log and state machine.
-     *
-     * @param suspect the reason why the state machine can't be trusted; null if it can
-     */
-    public static Health of(ClusterAdmin cluster, @Nullable String suspect) {
+    /** Runs all health checks. */
+    public static Health of(ClusterAdmin cluster, StateMachineRunner runner) {
         NodeStatus status = cluster.status();
-        String recovering = cluster.stats().getOrDefault("recovering", "no");
-        long behind = status.commitIndex() - status.appliedIndex();
         boolean stopped = status.role() == Role.SHUTDOWN;
         boolean runs = !stopped && !cluster.isStopping();
-        String awaited = cluster.bootstrapStatus();
-        boolean isMember = status.clusterId() != 0 && awaited.isEmpty();
+        String snapshotFailure = runner.snapshotFailure();
         return new Health(List.of(
                 new Check("node", runs, runs ? "runs" : stopped ? "has stopped" : "is stopping"),
-                new Check(
-                        "cluster",
-                        isMember,
-                        isMember ? "is a member" : awaited.isEmpty() ? "has not joined one yet" : awaited),
+                checkCluster(cluster, status),
                 new Check(
                         Health.LEADER,
                         status.leader().isPresent(),
                         status.leader().orElse("none is known")),
+                checkLog(cluster),
+                checkMachine(cluster, status, runner),
+                checkThreads(cluster, runner),
                 new Check(
-                        "log",
-                        recovering.equals("no"),
-                        recovering.equals("no") ? "complete" : "gets back what it may have lost"),
-                new Check(
-                        "machine",
-                        suspect == null && behind <= MAX_APPLY_LAG,
-                        suspect == null ? behind + " entries behind" : "is being rebuilt")));
+                        Health.SNAPSHOTS,
+                        snapshotFailure == null,
+                        snapshotFailure == null ? "no failure" : "the last one failed: " + snapshotFailure)));
+    }
+
+    private static Check checkCluster(ClusterAdmin cluster, NodeStatus status) {
+        String awaited = cluster.bootstrapStatus();
+        if (status.clusterId() == 0 || !awaited.isEmpty()) {
+            return new Check("cluster", false, awaited.isEmpty() ? "has not joined one yet" : awaited);
+        }
+        boolean hasCaughtUp = status.appliedIndex() >= cluster.catchUpIndex();
+        return new Check(
+                "cluster", hasCaughtUp, hasCaughtUp ? "is a member" : "has not caught up with a leader since its start");
+    }
+
+    private static Check checkLog(ClusterAdmin cluster) {
+        if (isStuck(cluster.diskStalledNanos())) {
+            return new Check("log", false, "the disk has finished no write" + FOR_TOO_LONG);
+        }
+        boolean isComplete = cluster.stats().getOrDefault("recovering", "no").equals("no");
+        return new Check("log", isComplete, isComplete ? "complete" : "gets back what it may have lost");
+    }
+
+    private static Check checkMachine(ClusterAdmin cluster, NodeStatus status, StateMachineRunner runner) {
+        if (runner.outOfServiceError() != null) {
+            return new Check("machine", false, "is being rebuilt");
+        }
+        if (isStuck(runner.stalledNanos())) {
+            return new Check("machine", false, "has answered nothing" + FOR_TOO_LONG);
+        }
+        long behind = Math.max(status.commitIndex(), cluster.leaderCommitIndex()) - status.appliedIndex();
+        return new Check("machine", behind <= MAX_APPLY_LAG, behind + " entries behind");
+    }
+
+    /**
+     * Fails only if a restart helps. A slow command or a slow restore would run again after a restart, so a supervisor
+     * that restarted the node would keep them from ever finishing.
+     */
+    private static Check checkThreads(ClusterAdmin cluster, StateMachineRunner runner) {
+        if (isStuck(runner.callbackStalledNanos())) {
+            return new Check(Health.THREADS, false, "a listener or callback has blocked the machine" + FOR_TOO_LONG);
+        }
+        boolean isBlocked = isStuck(cluster.eventLoopStalledNanos());
+        return new Check(
+                Health.THREADS, !isBlocked, isBlocked ? "the event loop has been blocked" + FOR_TOO_LONG : "run");
+    }
+
+    private static boolean isStuck(long stalledNanos) {
+        return stalledNanos >= TimeUnit.SECONDS.toNanos(StuckCommandDetector.STUCK_AFTER_SECONDS);
     }
 }

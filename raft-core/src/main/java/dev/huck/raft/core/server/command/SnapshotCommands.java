@@ -51,9 +51,13 @@ final class SnapshotCommands {
         table.container("raft|snapshot", "Takes snapshots, and returns them as backups.");
         table.add(
                 CommandSpec.of("raft|snapshot|now", Arity.arity(2), "admin")
-                        .help("Takes a snapshot, unless the newest one is up to date. Returns its id, size and time."),
+                        .help("Returns the id, size and time of a snapshot that has all acknowledged writes."),
                 (client, command) -> client.answerLater(
-                        () -> upToDateSnapshot().thenApply(newest -> reply -> describe(newest, reply)), command));
+                        () -> client.runner()
+                                .readBarrier()
+                                .thenCompose(passed -> upToDateSnapshot())
+                                .thenApply(newest -> reply -> describe(newest, reply)),
+                        command));
         table.add(
                 CommandSpec.of("raft|snapshot|list", Arity.arity(2))
                         .help("Returns this node's snapshots, the newest first."),

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -45,6 +46,7 @@ public final class LocalClient implements InternalClient {
 
     private final String remote;
     private final ClientHandler commands;
+    private final StateMachineRunner runner;
     /** Whether this client acts for a remote client, which can log in. */
     private final boolean isProxy;
 
@@ -76,6 +78,7 @@ public final class LocalClient implements InternalClient {
             boolean isCounted,
             @Nullable ConnectionPrincipal principal) {
         this.remote = remote;
+        this.runner = runner;
         this.isProxy = principal != null;
         this.commands = new ClientHandler(new InProcessConnection(), context, runner, 0, isCounted, principal);
         if (principal != null) {
@@ -180,7 +183,7 @@ public final class LocalClient implements InternalClient {
     }
 
     private CompletionStage<Answer> submit(Runnable task) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<Answer> answer = new DeadlockCheckedFuture<>(runner::isOnEngineThread);
         List<Runnable> now = new ArrayList<>();
         lock.lock();
         try {
@@ -200,7 +203,7 @@ public final class LocalClient implements InternalClient {
             lock.unlock();
         }
         now.forEach(Runnable::run);
-        return answer.minimalCompletionStage();
+        return answer;
     }
 
     @Override
@@ -251,7 +254,7 @@ public final class LocalClient implements InternalClient {
                 }
             }
             if (now != completions) {
-                now.forEach(Runnable::run);
+                runner.runCallback(() -> now.forEach(Runnable::run));
             }
         }
 

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,7 @@ public final class SnapshotTaker {
     private final SnapshotStore files;
     private final EventThread snapshotThread;
     private final Replicator replicator;
+    private volatile @Nullable String lastFailure;
 
     public SnapshotTaker(
             ReplicatedState state, SnapshotStore files, EventThread snapshotThread, Replicator replicator) {
@@ -31,6 +33,11 @@ public final class SnapshotTaker {
         this.files = files;
         this.snapshotThread = snapshotThread;
         this.replicator = replicator;
+    }
+
+    /** Returns why the last snapshot failed; null if it was saved, or if none was attempted. Thread-safe. */
+    public @Nullable String lastFailure() {
+        return lastFailure;
     }
 
     /** Captures the current state and starts saving it. Called on the state machine thread, between two entries. */
@@ -43,6 +50,7 @@ public final class SnapshotTaker {
             }
         } catch (Throwable e) {
             LOG.error("can't capture the machine at index {}; the log is kept", state.index(), e);
+            lastFailure = e.toString();
             replicator.snapshotAbandoned("the machine could not be captured (see the log of the node)");
             return;
         }
@@ -98,9 +106,11 @@ public final class SnapshotTaker {
             return;
         } catch (Throwable e) {
             LOG.error("can't write the snapshot at index {}; the log is kept", position.index(), e);
+            lastFailure = e.toString();
             replicator.snapshotAbandoned("the snapshot could not be written: " + e.getMessage());
             return;
         }
+        lastFailure = null;
         replicator.snapshotSaved(saved);
     }
 

@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class StuckCommandDetector {
     private static final Logger LOG = LoggerFactory.getLogger(StuckCommandDetector.class);
-    private static final long STUCK_AFTER_SECONDS = 10;
+
+    /** The time without progress after which a thread counts as stuck. */
+    public static final long STUCK_AFTER_SECONDS = 10;
 
     /** The packed {@link CommandPosition} of the running command; 0 if no command is running. */
     private final AtomicLong running = new AtomicLong();
@@ -20,6 +22,7 @@ public final class StuckCommandDetector {
     private long seen;
     private long seenSince;
     private boolean isReported;
+    private boolean isCallbackReported;
 
     /** Records that a command has started. State machine thread only. */
     public void commandStarted(long index, int ordinal) {
@@ -34,9 +37,21 @@ public final class StuckCommandDetector {
     /**
      * Logs an error, once per command, if the current command has been running for too long. Called periodically by a
      * thread other than the state machine thread.
+     *
+     * @param callbackNanos for how long a listener or callback of the application has been running; 0 if none is. That
+     *     time is not the command's fault, and dropping the command would not help
      */
-    public void check(long now) {
-        long packed = running.get();
+    public void check(long now, long callbackNanos) {
+        boolean isCallbackStuck = callbackNanos >= TimeUnit.SECONDS.toNanos(STUCK_AFTER_SECONDS);
+        if (isCallbackStuck && !isCallbackReported) {
+            LOG.error(
+                    "a listener or callback of the application has blocked the state machine's thread for {} s, and"
+                            + " this node answers nothing meanwhile. A thread dump (jcmd PID Thread.print) shows the call:"
+                            + " move it to another thread. The data is intact, and this node can be restarted",
+                    STUCK_AFTER_SECONDS);
+        }
+        isCallbackReported = isCallbackStuck;
+        long packed = callbackNanos > 0 ? 0 : running.get();
         if (packed != seen) {
             seen = packed;
             seenSince = now;

@@ -21,7 +21,7 @@ class ReadinessCheckTest {
     }
 
     private static List<String> node(CommandProcessingFixture shell) {
-        return ReadinessCheck.of(shell.loop, null).checks().stream()
+        return ReadinessCheck.of(shell.loop, shell.machines).checks().stream()
                 .filter(check -> check.name().equals("node"))
                 .map(Check::detail)
                 .toList();

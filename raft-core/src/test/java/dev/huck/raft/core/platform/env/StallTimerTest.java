@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica.loop;
+package dev.huck.raft.core.platform.env;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

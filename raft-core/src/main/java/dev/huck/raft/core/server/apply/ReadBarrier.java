@@ -1,0 +1,48 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.server.machine.StalenessTracker;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits until the local state contains every acknowledged write, as a linearizable read does, without writing to the
+ * log. The checks run on the state machine thread between batches, when the applied index is published.
+ *
+ * @param timeoutNanos how long to wait for the leader's confirmation and for the missing entries
+ */
+record ReadBarrier(
+        NodeEnvironment environment,
+        EventThread thread,
+        StalenessTracker staleness,
+        Replicator replicator,
+        long timeoutNanos) {
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Returns a stage that completes when the state is up to date as of this call. Thread-safe. */
+    CompletionStage<Void> pass() {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        long since = environment.nanoTime();
+        thread.execute(() -> check(since, passed));
+        return passed;
+    }
+
+    private void check(long since, CompletableFuture<Void> passed) {
+        if (staleness.isFreshAsOf(since)) {
+            passed.complete(null);
+        } else if (environment.nanoTime() - since > timeoutNanos) {
+            passed.completeExceptionally(new HuckException.Busy(
+                    "CLUSTERDOWN no leader has confirmed that this node has the latest writes: ask another node. For a"
+                            + " snapshot of possibly old data, use SAVE and RAFT SNAPSHOT LIST"));
+        } else {
+            if (!staleness.willBeFreshAsOf(since)) {
+                replicator.requestCommitIndex();
+            }
+            thread.schedule(RECHECK_NANOS, () -> check(since, passed));
+        }
+    }
+}
