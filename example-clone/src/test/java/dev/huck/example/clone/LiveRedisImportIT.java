@@ -13,6 +13,7 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.harness.RespTestClient;
+import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,6 +159,26 @@ class LiveRedisImportIT {
                 lastWrite = System.nanoTime();
                 rounds.incrementAndGet();
                 Thread.sleep(1); // Leave CPU time for the nodes.
+            }
+        }
+    }
+
+    @Test
+    void nodeOfARedisClusterIsFollowedOnlyWhileItHasAllSlots() throws Exception {
+        try (ReferenceRedisServer redis = new ReferenceRedisServer(
+                        folder, "--cluster-enabled", "yes", "--cluster-port", Integer.toString(Ports.free()));
+                ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess node = cluster.add();
+            ask(redis, "CLUSTER", "ADDSLOTSRANGE", 1, 16_383);
+            cluster.awaitLeader();
+            follow(redis, node).assertExits(1, "only 16,383 of the 16,384 slots");
+            ask(redis, "CLUSTER", "ADDSLOTS", 0);
+            try (BackgroundProgram following = follow(redis, node)) {
+                following.awaitText("up to date");
+                ask(redis, "CLUSTER", "DELSLOTS", 7);
+                follow(redis, node, "--switch").assertExits(1, "only 16,383 of the 16,384 slots");
+                ask(redis, "CLUSTER", "ADDSLOTS", 7);
+                follow(redis, node, "--switch").assertExits(0, "switched");
             }
         }
     }

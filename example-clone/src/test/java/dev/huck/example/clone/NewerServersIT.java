@@ -115,6 +115,20 @@ class NewerServersIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("programs")
+    void followNamesTheHashWhoseFieldExpires(String program) throws Exception {
+        RequiredPrograms.require(program);
+        try (ReferenceRedisServer source = new ReferenceRedisServer(program, folder);
+                ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess node = cluster.add();
+            ask(source, "HSETEX", "h", "EX", 100_000, "FIELDS", 1, "f", "v");
+            cluster.awaitLeader();
+            new BackgroundProgram(folder, CLONE, "follow", source.port(), "--to", node.port())
+                    .assertExits(1, "send HPERSIST for them to the source (key 'h' of database 0)");
+        }
+    }
+
     /** Sends each line as a command, and returns the lines that the server refused. */
     private static List<String> sendAll(ReferenceRedisServer source, String lines) throws Exception {
         List<String> refused = new ArrayList<>();

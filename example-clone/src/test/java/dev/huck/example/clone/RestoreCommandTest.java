@@ -57,6 +57,7 @@ class RestoreCommandTest {
     @Test
     void restoreRefusesMalformedPayloads() {
         assertEquals(BAD, restore("02 00"), "an empty set");
+        assertEquals(BAD, restore("0f 00 03 0101 00"), "a stream with a wrong length");
         assertEquals(BAD, restore("02 02 01'a' 01'a'"), "a member twice");
         assertEquals(BAD, restore("05 01 01'a' 000000000000f87f"), "no number");
         assertEquals(BAD, restore("10 0a 0a000000 0100 81'q'02 ff"), "a field without a value");

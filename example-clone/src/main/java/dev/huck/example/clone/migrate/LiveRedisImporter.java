@@ -35,6 +35,7 @@ final class LiveRedisImporter {
     }
 
     void run() throws InterruptedException {
+        source.requireAllSlots();
         SourceRedis.ReplicationInfo info = source.info();
         RedisImportStatus status = run.status();
         if (existingData == ExistingDataPolicy.REFUSE && status.isImporting()) {

@@ -82,7 +82,7 @@ public final class MigrationCli {
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
         String from = given.matchedPositionalValue(0, "");
         if (!follows) {
-            new RdbFileImporter(Path.of(from), existingData, new RedisImportSession(cluster), printer).run();
+            new RedisFileImporter(RedisDataFiles.at(Path.of(from)), existingData, cluster, printer).run();
             return;
         }
         SourceRedis source =
@@ -120,8 +120,8 @@ public final class MigrationCli {
         CommandSpec spec = common(
                 "import",
                 "FILE",
-                "a dump of Redis or Valkey, such as dump.rdb",
-                "Copies a dump into a running cluster: all databases, times to live and functions. The whole file is"
+                "a dump or an append-only file of Redis or Valkey, or a folder of append-only files with their manifest",
+                "Copies saved data into a running cluster: all databases, times to live and functions. The whole file is"
                         + " checked first. While it is copied, the cluster refuses other writes.");
         flag(spec, "--merge", "add to the cluster's data; keys and libraries of the same names are replaced");
         return spec;

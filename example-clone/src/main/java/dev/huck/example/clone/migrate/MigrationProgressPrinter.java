@@ -19,6 +19,10 @@ final class MigrationProgressPrinter {
         out.println(line);
     }
 
+    void warn(String line) {
+        print("warning: " + line);
+    }
+
     /** Prints a progress line, unless another progress line was printed in the last two seconds. */
     void progress(String line) {
         if (System.nanoTime() - last >= PROGRESS_INTERVAL_NANOS) {

@@ -40,6 +40,12 @@ final class MigrationSwitchover {
     void run() throws InterruptedException {
         int fence = fence();
         int before = fence % FENCE_OFFSET;
+        int otherReplicas = source.info().replicas() - 1;
+        if (otherReplicas > 0) {
+            printer.warn(source + " has " + MigrationProgressPrinter.count(otherReplicas, "other replica")
+                    + ". A replica that is promoted accepts writes, and those writes are not copied: stop Sentinel or"
+                    + " any other automatic failover, or stop the replicas");
+        }
         if (fence == before) {
             stopAndEnd(before);
         } else {
@@ -133,6 +139,7 @@ final class MigrationSwitchover {
 
     /** Waits until the cluster has reached the current replication offset of the source. */
     private RedisImportStatus catchUp() throws InterruptedException {
+        source.requireAllSlots(); // Slots may have moved to another shard since the copy began.
         SourceRedis.ReplicationInfo info = source.info();
         long start = System.nanoTime();
         while (true) {

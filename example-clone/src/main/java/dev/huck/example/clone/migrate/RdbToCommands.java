@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Converts an RDB file into the commands that recreate its data. A large collection is split over many commands, so
@@ -27,6 +30,8 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     private final ExistingDataPolicy existingData;
     private final long now;
     private final CommandSink sink;
+    private final Consumer<String> warnings;
+    private final Set<String> skippedModuleTypes = new HashSet<>();
 
     private int database;
     private byte[] key = {};
@@ -42,16 +47,19 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     private volatile long keys;
     private long expired;
     private int selected;
+    private boolean isAofBase;
 
     /**
      * Creates a converter that passes its commands to the given sink.
      *
      * @param now keys that expire before this time, in milliseconds, are skipped; 0 to skip no keys
+     * @param warnings receives a line for each way in which the copy differs from the RDB file
      */
-    RdbToCommands(ExistingDataPolicy existingData, long now, CommandSink sink) {
+    RdbToCommands(ExistingDataPolicy existingData, long now, CommandSink sink, Consumer<String> warnings) {
         this.existingData = existingData;
         this.now = now;
         this.sink = sink;
+        this.warnings = warnings;
     }
 
     void read(InputStream dump) throws IOException {
@@ -74,6 +82,11 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
         return selected;
     }
 
+    /** Whether Redis 7.0 or later wrote the RDB file as the first of several append-only files. */
+    boolean isAofBase() {
+        return isAofBase;
+    }
+
     private void send(String name, Object... arguments) throws IOException {
         if (!isSkipped) {
             sink.take(new DatabaseCommand(database, Command.of(name, arguments)));
@@ -84,7 +97,22 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     public void auxField(String name, String value) throws IOException {
         if (name.equals("repl-stream-db") && value.matches("\\d{1,9}")) {
             selected = RdbFile.database(Integer.parseInt(value));
+        } else if (name.equals("aof-base")) {
+            isAofBase = value.equals("1");
         }
+    }
+
+    @Override
+    public void skippedModuleData(String moduleType) {
+        if (skippedModuleTypes.add(moduleType)) {
+            warnings.accept("left out data of the module type " + moduleType + " that belongs to no key");
+        }
+    }
+
+    @Override
+    public void wrongStreamLength(long stored, int entries) {
+        warnings.accept("the stream '" + RdbFile.text(key) + "' of database " + database + " has the stored length "
+                + stored + "; its copy has the true length " + entries);
     }
 
     @Override

@@ -21,6 +21,8 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     /** The length of the marker that ends a dump whose size was not announced. */
     private static final int EOF_MARK_BYTES = 40;
 
+    private static final String VALKEY_VERSION = "9.0.0";
+
     private static final Object[] PING = {ascii("PING")};
 
     /** Receives the replication stream, on the thread that called {@link #open}. */
@@ -97,6 +99,17 @@ final class RedisReplicationLink extends RedisSocketReplicator {
                 return PING;
             }
         };
+    }
+
+    /**
+     * Tells Valkey the newest version whose dumps Huck reads. Valkey otherwise writes an older format, and closes the
+     * connection without a reason at a key that this format can't hold. Redis answers with an error, which is harmless.
+     */
+    @Override
+    protected void establishConnection() throws IOException {
+        super.establishConnection();
+        send(ascii("REPLCONF"), ascii("version"), ascii(VALKEY_VERSION));
+        reply();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         position = from;
         applied = from == null ? 0 : from.offset();
         // Expired keys are copied too, because the source may have extended their TTL since the dump.
-        dump = new RdbToCommands(existingData, 0, command -> batches.add(List.of(command), null));
+        dump = new RdbToCommands(existingData, 0, command -> batches.add(List.of(command), null), printer::warn);
     }
 
     /** Replicates forever, and returns only by throwing a {@link MigrationException}. */

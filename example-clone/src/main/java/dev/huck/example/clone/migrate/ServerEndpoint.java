@@ -17,7 +17,7 @@ record ServerEndpoint(
         String host, int port, @Nullable String user, @Nullable String password, @Nullable SSLSocketFactory tls) {
     private static final Pattern URL = Pattern.compile(
             "(?:(?<scheme>redis|valkey)(?<tls>s)?://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?)?"
-                    + "(?:(?<host>[\\w.-]+)|\\[(?<six>[\\w:.%]+)])(?::(?<port>\\d{1,5}))?/?",
+                    + "(?:(?<host>[\\w.-]+)|\\[(?<six>[\\w:.%]+)])(?::(?<port>\\d{1,5}))?(?:/0?)?",
             Pattern.DOTALL);
 
     /**
@@ -32,8 +32,8 @@ record ServerEndpoint(
         if (port < 1 || port > 0xffff) {
             throw new MigrationException(
                     MigrationException.USAGE,
-                    "'" + text + "' is not an address: write host:port, or redis://[user:password@]host:port without"
-                            + " a database; rediss:// for TLS");
+                    "'" + text + "' is not an address: write host:port, or redis://[user:password@]host:port with no"
+                            + " database other than 0, as all databases are copied; rediss:// for TLS");
         }
         boolean isSecure = url.group("tls") != null;
         if (!isSecure && certificates.areGiven()) {

@@ -3,11 +3,15 @@ package dev.huck.example.clone.migrate;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An ordinary client connection to the Redis server that is being followed, for {@code INFO} and {@code CONFIG}. */
+/** An ordinary client connection to the Redis server that is being followed, to inspect and configure that server. */
 final class SourceRedis {
+    private static final int CLUSTER_SLOTS = 16_384;
+
     private final ServerEndpoint server;
     private @Nullable RespConnection connection;
 
@@ -28,6 +32,11 @@ final class SourceRedis {
             return position.replicationId().equals(fields.getOrDefault("master_replid", position.replicationId()))
                     || (position.replicationId().equals(fields.get("master_replid2"))
                             && position.offset() < Long.parseLong(fields.getOrDefault("second_repl_offset", "-1")));
+        }
+
+        /** Returns the number of connected replicas, of which a running {@code follow} is one. */
+        int replicas() {
+            return Integer.parseInt(fields.getOrDefault("connected_slaves", "0"));
         }
 
         boolean isPrimary() {
@@ -52,6 +61,60 @@ final class SourceRedis {
             }
         }
         return new ReplicationInfo(fields);
+    }
+
+    /** Refuses a node of a Redis Cluster whose shard lacks slots, because a node replicates only its shard's keys. */
+    void requireAllSlots() {
+        if (!call("INFO", "cluster").asString().contains("cluster_enabled:1")) {
+            return;
+        }
+        String nodes;
+        try {
+            nodes = call("CLUSTER", "NODES").asString();
+        } catch (MigrationException e) {
+            throw new MigrationException(e.getMessage() + ". The source is a node of a Redis Cluster, and follow needs"
+                    + " CLUSTER NODES to check that this node has all slots");
+        }
+        int slots = slotsOfOwnShard(nodes);
+        if (slots < CLUSTER_SLOTS) {
+            throw new MigrationException(String.format(
+                    Locale.ROOT,
+                    "%s is a node of a Redis Cluster and has only %,d of the %,d slots, so the copy would lack keys: move"
+                            + " all slots to its shard, or stop the writes and import each primary's dump with --merge",
+                    server,
+                    slots,
+                    CLUSTER_SLOTS));
+        }
+    }
+
+    /**
+     * Counts the slots of the answering node, or of its primary, in a reply to {@code CLUSTER NODES}. A slot that is
+     * migrating away does not count. A line has the ID, the address, the flags, the primary's ID, four more fields, and
+     * then the slots.
+     */
+    static int slotsOfOwnShard(String clusterNodes) {
+        List<List<String>> nodes = clusterNodes
+                .lines()
+                .map(line -> List.of(line.split(" ", -1)))
+                .filter(node -> node.size() >= 8)
+                .toList();
+        List<String> primary = nodes.stream()
+                .filter(node -> node.get(2).contains("myself"))
+                .map(node -> node.get(node.get(3).equals("-") ? 0 : 3))
+                .toList();
+        return nodes.stream()
+                .filter(node -> primary.contains(node.get(0)))
+                .flatMap(node -> node.stream().skip(8))
+                .mapToInt(SourceRedis::slotCount)
+                .sum();
+    }
+
+    private static int slotCount(String range) {
+        if (range.startsWith("[")) {
+            return range.contains("->-") ? -1 : 0;
+        }
+        String[] ends = range.split("-", -1);
+        return Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
     }
 
     String setting(String name) {

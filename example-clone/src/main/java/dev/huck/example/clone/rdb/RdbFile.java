@@ -27,7 +27,7 @@ public final class RdbFile {
     // The opcodes that can appear in place of a value type.
     private static final int SLOT = 244;
     private static final int EARLY_LIBRARY = 246;
-    private static final int MODULE = 247;
+    private static final int MODULE_AUX = 247;
     private static final int IDLE = 248;
     private static final int FREQUENCY = 249;
     private static final int AUX = 250;
@@ -37,10 +37,21 @@ public final class RdbFile {
     private static final int DATABASE = 254;
     private static final int END = 255;
 
+    // The opcodes that precede the fields of a module's data.
+    private static final int MODULE_END = 0;
+    private static final int MODULE_SIGNED = 1;
+    private static final int MODULE_UNSIGNED = 2;
+    private static final int MODULE_FLOAT = 3;
+    private static final int MODULE_DOUBLE = 4;
+    private static final int MODULE_STRING = 5;
+
     /** Receives the contents of an RDB file while the file is read. */
     public interface RdbFileSink extends RdbValueSink {
         /** Receives an auxiliary field that describes the server, such as {@code redis-ver}. */
         void auxField(String name, String value) throws IOException;
+
+        /** Called for data that a module has stored outside of any key, such as the definitions of search indexes. */
+        default void skippedModuleData(String moduleType) {}
 
         /** Receives the source code of a function library. */
         void library(byte[] source) throws IOException;
@@ -74,7 +85,10 @@ public final class RdbFile {
                 case DEADLINE_IN_SECONDS -> deadline = Math.max(1, 1_000 * in.littleEndian(Integer.BYTES));
                 case RdbType.LIBRARY -> sink.library(in.string());
                 case EARLY_LIBRARY -> throw RdbException.unsupported("functions of a release candidate of Redis 7.0");
-                case MODULE -> throw RdbValueReader.module(in);
+                case MODULE_AUX -> {
+                    sink.skippedModuleData(RdbValueReader.moduleType(in));
+                    skipModuleFields(in);
+                }
                 case FREQUENCY -> in.readByte();
                 case IDLE -> skipNumbers(in, 1);
                 case SIZES -> skipNumbers(in, 2);
@@ -120,6 +134,18 @@ public final class RdbFile {
         }
     }
 
+    private static void skipModuleFields(RdbInput in) throws IOException {
+        for (int opcode = in.readByte(); opcode != MODULE_END; opcode = in.readByte()) {
+            switch (opcode) {
+                case MODULE_SIGNED, MODULE_UNSIGNED -> in.number();
+                case MODULE_FLOAT -> in.bytes(Float.BYTES);
+                case MODULE_DOUBLE -> in.bytes(Double.BYTES);
+                case MODULE_STRING -> in.string();
+                default -> throw RdbException.damaged("module data of an unknown form");
+            }
+        }
+    }
+
     private static void key(RdbInput in, int type, int database, long deadline, RdbFileSink sink) throws IOException {
         byte[] key = in.string();
         sink.begin(database, key, deadline);
@@ -133,7 +159,7 @@ public final class RdbFile {
     }
 
     /** Converts bytes to text for an error message, truncated and without control characters. */
-    private static String text(byte[] bytes) {
+    public static String text(byte[] bytes) {
         return new String(bytes, 0, Math.min(bytes.length, 100), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?");
     }
 

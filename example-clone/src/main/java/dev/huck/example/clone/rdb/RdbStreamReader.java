@@ -31,14 +31,17 @@ final class RdbStreamReader {
         this.type = type;
     }
 
-    RdbStream read() throws IOException {
+    RdbStream read(RdbValueSink sink) throws IOException {
         in.limit(); // The size is limited because a stream, unlike other values, is held in memory as a whole.
         for (long left = in.count(); left > 0; left--) {
             ByteBuffer id = ByteBuffer.wrap(in.string());
             check(id.remaining() == 2 * Long.BYTES);
             node(new RdbStreamId(id.getLong(), id.getLong()), new Listpack(in.string()));
         }
-        check(in.count() == entries.size());
+        long length = in.count();
+        if (length != entries.size()) {
+            sink.wrongStreamLength(length, entries.size());
+        }
         RdbStreamId last = id();
         check(newest().compareTo(last) <= 0);
         RdbStreamId maxDeleted = RdbStreamId.ZERO;
@@ -46,8 +49,9 @@ final class RdbStreamReader {
         if (type != RdbType.STREAM_OF_5_0) {
             id(); // Skip the ID of the first entry.
             maxDeleted = id();
-            added = in.count();
-            check(added >= entries.size());
+            long storedAdded = in.count();
+            check(storedAdded >= Math.min(length, entries.size()));
+            added = Math.max(added, storedAdded);
         }
         List<RdbConsumerGroup> groups = new ArrayList<>();
         Set<ByteBuffer> names = new HashSet<>();

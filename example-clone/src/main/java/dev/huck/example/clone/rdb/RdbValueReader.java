@@ -52,8 +52,9 @@ final class RdbValueReader {
                     RdbType.STREAM,
                     RdbType.STREAM_OF_7_2,
                     RdbType.STREAM_OF_8_6,
-                    RdbType.STREAM_OF_8_8 -> sink.stream(new RdbStreamReader(in, type).read());
-            case RdbType.OLD_MODULE, RdbType.MODULE -> throw module(in);
+                    RdbType.STREAM_OF_8_8 -> sink.stream(new RdbStreamReader(in, type).read(sink));
+            case RdbType.OLD_MODULE, RdbType.MODULE ->
+                throw RdbException.unsupported("data of the module type " + moduleType(in));
             case RdbType.ARRAY ->
                 throw RdbException.unsupported("an array: delete the key at the source, or store it as a list");
             default ->
@@ -63,17 +64,14 @@ final class RdbValueReader {
         }
     }
 
-    /**
-     * Returns the error for unsupported module data, naming the module type. The type ID consists of nine six-bit
-     * letters and a ten-bit version.
-     */
-    static RdbException module(RdbInput in) throws IOException {
+    /** Reads the ID of a module type, and returns its name. The ID has nine six-bit letters and a ten-bit version. */
+    static String moduleType(RdbInput in) throws IOException {
         long id = in.number();
         StringBuilder name = new StringBuilder();
         for (int shift = Long.SIZE - 6; shift >= 10; shift -= 6) {
             name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 0x3f));
         }
-        return RdbException.unsupported("data of the module type " + name);
+        return name.toString();
     }
 
     private byte[] string() throws IOException {

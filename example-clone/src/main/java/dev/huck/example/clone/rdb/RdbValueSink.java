@@ -24,4 +24,13 @@ public interface RdbValueSink {
 
     /** Receives a complete stream. */
     void stream(RdbStream stream) throws IOException;
+
+    /**
+     * Called before {@link #stream} if the stored length of the stream is not its number of entries. Redis loads such a
+     * stream. By default the stream is refused, because a logged {@code RESTORE} must have the same result in every
+     * version of the clone.
+     */
+    default void wrongStreamLength(long stored, int entries) throws IOException {
+        throw RdbException.damaged("an inconsistent stream");
+    }
 }

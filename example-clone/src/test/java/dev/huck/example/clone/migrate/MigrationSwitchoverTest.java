@@ -2,6 +2,7 @@ package dev.huck.example.clone.migrate;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,6 +30,7 @@ class MigrationSwitchoverTest {
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
+    private volatile int replicas = 1;
     private volatile int replicasToWrite = 2;
     private volatile String printedBeforeTheStop = "";
     private volatile boolean isOpened;
@@ -42,6 +44,14 @@ class MigrationSwitchoverTest {
         run();
         assertTrue(isOpened && isStopped());
         assertTrue(printedBeforeTheStop.contains(SET + 2), printedBeforeTheStop);
+        assertFalse(printedBeforeTheStop.contains("warning"), printedBeforeTheStop);
+    }
+
+    @Test
+    void operatorIsWarnedOfReplicasThatCouldBePromoted() throws Exception {
+        replicas = 3;
+        run();
+        assertTrue(printedBeforeTheStop.contains("has 2 other replicas"), printedBeforeTheStop);
     }
 
     @Test
@@ -121,7 +131,7 @@ class MigrationSwitchoverTest {
             replicasToWrite = Integer.parseInt(command.substring(SET.length()));
             return OK;
         }
-        return command.startsWith("INFO") ? "+role:master" : "*2\r\n+setting\r\n+" + replicasToWrite;
+        return command.startsWith("INFO") ? "+role:master\nconnected_slaves:" + replicas : "*2\r\n+setting\r\n+" + replicasToWrite;
     }
 
     private String node(String command) {

@@ -21,6 +21,8 @@ class ServerEndpointTest {
         assertEquals(new ServerEndpoint("h", 6379, null, "p", null), parse("redis://:p@h", null));
         assertEquals(new ServerEndpoint("h", 6379, null, "p", null), parse("valkey://p@h", null));
         assertEquals(new ServerEndpoint("h", 6379, "u", "env", null), parse("redis://u@h", "env"));
+        assertEquals(new ServerEndpoint("h", 6379, null, null, null), parse("redis://h/0", null));
+        assertEquals(new ServerEndpoint("h", 7, null, "p", null), parse("redis://:p@h:7/0", null));
     }
 
     @Test
