@@ -29,6 +29,7 @@ final class RedisReplicationCommandTranslator {
             case "msetex" -> setMany(command);
             case "hsetex" -> List.of(setFields(command));
             case "hgetdel" -> List.of(keyAndRest("hdel", command, 3));
+            case "restore-asking" -> List.of(keyAndRest("restore", command, 1)); // A slot has moved to this shard.
             case "xadd", "xtrim" -> withoutStreamOptions(command);
             case "xdelex" -> List.of(deleteEntries(command));
             case "xidmprecord", "xcfgset" -> List.of(); // The deduplication state of XADD IDMP is not copied.

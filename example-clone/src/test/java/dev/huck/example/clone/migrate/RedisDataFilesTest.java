@@ -67,6 +67,11 @@ class RedisDataFilesTest {
     }
 
     @Test
+    void keyThatMovedFromAnotherShardIsRestored() throws IOException {
+        assertEquals(List.of("0 restore k"), read(commands("RESTORE-ASKING k 0 payload")));
+    }
+
+    @Test
     void dumpMayEndWithTheReplicationMarker() throws IOException {
         assertEquals(List.of("2 set old"), read(DUMP + "0a".repeat(20)));
     }
