@@ -57,7 +57,8 @@ class AppendOnlyFileImportIT {
     @Test
     void commandsSeeExpiredKeysOfTheDumpButNeverTheKeysOfTheCluster() throws Exception {
         String expired = "\374\1" + "\0".repeat(7);
-        String dump = "REDIS0010\372\10aof-base\0011" + expired + "\0\1a\1v" + expired + "\0\1b\1v\377" + "\0".repeat(8);
+        String dump =
+                "REDIS0010\372\10aof-base\0011" + expired + "\0\1a\1v" + expired + "\0\1b\1v\377" + "\0".repeat(8);
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess node = cluster.add();
             cluster.awaitLeader();

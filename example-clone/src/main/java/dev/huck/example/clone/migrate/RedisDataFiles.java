@@ -50,8 +50,8 @@ final class RedisDataFiles {
         try (Stream<Path> all = Files.list(folder)) {
             List<Path> manifests = all.filter(RedisDataFiles::isManifest).toList();
             if (manifests.size() != 1) {
-                throw new MigrationException(folder + " has " + (manifests.isEmpty() ? "no" : "more than one")
-                        + " *" + AofManifest.SUFFIX + " file: name Redis's appendonlydir, a manifest, or a dump");
+                throw new MigrationException(folder + " has " + (manifests.isEmpty() ? "no" : "more than one") + " *"
+                        + AofManifest.SUFFIX + " file: name Redis's appendonlydir, a manifest, or a dump");
             }
             return manifests.get(0);
         } catch (IOException e) {

@@ -131,7 +131,9 @@ class MigrationSwitchoverTest {
             replicasToWrite = Integer.parseInt(command.substring(SET.length()));
             return OK;
         }
-        return command.startsWith("INFO") ? "+role:master\nconnected_slaves:" + replicas : "*2\r\n+setting\r\n+" + replicasToWrite;
+        return command.startsWith("INFO")
+                ? "+role:master\nconnected_slaves:" + replicas
+                : "*2\r\n+setting\r\n+" + replicasToWrite;
     }
 
     private String node(String command) {
