@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares HyperLogLogCommands with a real redis-server: the estimates are equal, and each server reads the other's encoding.
+ * Compares HyperLogLogs with a real redis-server: the estimates are equal, and each server reads the other's encoding.
  */
 @Tag("ci")
 class HyperLogLogIT {

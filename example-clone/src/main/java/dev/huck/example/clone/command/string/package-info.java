@@ -1,2 +1,2 @@
-/** Commands for strings, and for the counters, bitmaps and HyperLogLogCommands that are stored as strings. */
+/** Commands for strings, and for the counters, bitmaps and HyperLogLogs that are stored as strings. */
 package dev.huck.example.clone.command.string;
