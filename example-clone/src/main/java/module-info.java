@@ -6,7 +6,8 @@ module dev.huck.example.clone {
     requires static org.jspecify;
     requires org.slf4j;
 
-    // Only import and follow need these modules, and they run from the class path. A node does not need them.
+    // Only the programs "bin/clone import" and "bin/clone follow" need the Redis replicator and picocli, and those
+    // programs run from the class path. A node needs neither module.
     requires static com.moilioncircle.redis.replicator;
     requires static info.picocli;
 

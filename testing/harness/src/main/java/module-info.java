@@ -4,7 +4,7 @@ module dev.huck.harness {
     requires transitive dev.huck.raft.api;
     requires static org.jspecify;
 
-    // Only tests need these two modules; the benchmarks run without them.
+    // Only tests need the testkit and JUnit; the benchmarks run without these two modules.
     requires static dev.huck.raft.testkit;
     requires static org.junit.jupiter.api;
 

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the benchmark cases of a plan. One cluster runs at a time, next to a redis-server that syncs as often. Each
- * round measures a load on redis-server and immediately afterwards on Huck, so that both run under the same conditions
- * on the host.
+ * Measures the benchmark cases of a plan. One cluster runs at a time, next to a redis-server that syncs as often as the
+ * cluster does. Each round measures a load on redis-server and immediately afterwards on Huck, so that both run under
+ * the same conditions on the host.
  */
 final class BenchmarkPlanRunner {
     private static final int NODES = 3;

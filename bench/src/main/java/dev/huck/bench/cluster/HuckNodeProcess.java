@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A node of the clone in its own process. It keeps its port when it is restarted. */
+/** A node of the Redis clone in its own process. It keeps its port when it is restarted. */
 public final class HuckNodeProcess implements ServerUnderTest {
     private final Path folder;
     private final boolean isSecure;

@@ -29,7 +29,7 @@ final class TlsOverheadScenario implements BenchmarkScenario {
         return "tls";
     }
 
-    /** The measurements of one of the two clusters. */
+    /** The measurements of one cluster: either the cluster with TLS or the cluster without TLS. */
     private static final class ClusterCosts {
         private final BenchmarkedHuckCluster cluster;
         private final RepeatedMeasurements unpipelinedCpu = new RepeatedMeasurements();

@@ -38,7 +38,7 @@ class KeyspaceNotificationsIT {
         RandomCommandGenerator commands = new RandomCommandGenerator(
                 machine.commands(),
                 RandomGeneratorFactory.of("L64X128MixRandom").create(SEED),
-                // These commands are left out because they leave the two servers with different data.
+                // The commands listed below are left out because they leave Huck and Redis with different data.
                 List.of("pfadd", "pfcount", "pfmerge", "spop", "zrangestore", "zremrangebylex"));
         try (ReferenceRedisServer redis = new ReferenceRedisServer(folder);
                 ReferenceRedisServer.Connection theirs = redis.connect();

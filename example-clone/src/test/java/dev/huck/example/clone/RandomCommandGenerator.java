@@ -157,8 +157,8 @@ final class RandomCommandGenerator {
                 default -> Command.of("FUNCTION", "LOAD", "REPLACE", any(LIBRARIES));
             };
         }
-        // These commands are made rare. Otherwise there would be little data, and commands on missing keys reveal few
-        // differences.
+        // Flushes, blocking commands and DISCARD are made rare. Otherwise there would be little data, and commands on
+        // missing keys reveal few differences.
         boolean isRare = spec.name().startsWith("flush")
                 || spec.flags().contains("blocking")
                 || spec.name().equals("discard");

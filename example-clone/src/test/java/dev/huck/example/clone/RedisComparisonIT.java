@@ -148,7 +148,8 @@ class RedisComparisonIT {
                 continue;
             }
             if (client.inTransaction && (LOOSELY_COMPARED.contains(command.name()) || isByLex(command))) {
-                continue; // These replies can't be normalized inside the reply to EXEC.
+                // Loosely compared replies and lexicographic ranges can't be normalized inside the reply to EXEC.
+                continue;
             }
             if (!client.inTransaction && command.count() > 0 && random.nextInt(EXPIRY_ONE_IN) == 0) {
                 sent.add(letExpire(node, client, command.bytes(0)));

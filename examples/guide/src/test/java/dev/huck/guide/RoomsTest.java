@@ -33,7 +33,7 @@ class RoomsTest {
             CompletableFuture<Result> waiting =
                     other.send("enter", "blue", 60_000).toCompletableFuture();
             assertEquals("OK", waiting.join().asString());
-            // Allow slightly less than 300 ms, because the cluster's clock differs from this one.
+            // Allow slightly less than 300 ms, because the cluster's clock differs from the test's clock.
             assertTrue(Duration.ofNanos(System.nanoTime() - began).toMillis() >= 290, "it has not waited");
             assertEquals(
                     new Result.Bool(false),

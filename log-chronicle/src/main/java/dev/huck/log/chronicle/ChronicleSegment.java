@@ -48,7 +48,7 @@ final class ChronicleSegment {
     private final int key;
 
     // Open files that no reader is using. They are not FileChannels, because interrupting a reading thread would close
-    // those.
+    // a channel.
     private final Queue<RandomAccessFile> idleFiles = new ConcurrentLinkedQueue<>();
 
     private volatile boolean deleted;

@@ -37,7 +37,7 @@ final class ChronicleSyncMarker implements Closeable {
                 new MarkerContent(ChronicleQueuePosition.NONE, ChronicleLogView.EMPTY.bounds(), false);
     }
 
-    // Not a FileChannel, because interrupting the writing thread would close it.
+    // The file is not opened as a FileChannel, because interrupting the writing thread would close a channel.
     private final RandomAccessFile file;
     private final int bootIdChecksum;
     private final MarkerContent initialContent;

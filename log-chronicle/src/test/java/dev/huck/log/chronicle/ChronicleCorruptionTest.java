@@ -325,7 +325,7 @@ class ChronicleCorruptionTest {
         Files.delete(directory.resolve(ChronicleSyncMarker.FILE));
         RecordLocation tail = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 415);
         RecordLocation synced = ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 405);
-        // Erase all records between the two, including the length prefixes.
+        // Erase all records from entry 405 up to, but excluding, entry 415, including the length prefixes.
         synced.write(0, new byte[(int) (tail.offset() - synced.offset())]);
         try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(420, store.last().index());

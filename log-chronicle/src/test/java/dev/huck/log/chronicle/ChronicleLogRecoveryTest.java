@@ -157,8 +157,8 @@ class ChronicleLogRecoveryTest {
     }
 
     /**
-     * Entries that a failed sync left only in the page cache vanish in a power failure. In this test they were
-     * rewritten before that.
+     * Entries that a failed sync left only in the page cache vanish in a power failure. In this test the entries were
+     * rewritten before the power failure.
      */
     @Test
     void rewrittenEntriesSurviveTheLossOfTheirUnsyncedOriginals() throws IOException {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ChronicleRandomCorruptionTest {
     private static final int LOGS = Integer.getInteger("huck.log.damaged", 40);
-    private static final long SEGMENT_BYTES = 150_000; // Chronicle's own data takes most of this.
+    private static final long SEGMENT_BYTES = 150_000; // Chronicle's own data takes most of a segment.
 
     @TempDir
     private Path folder;

@@ -16,7 +16,7 @@ import org.lmdbjava.Txn;
 
 /**
  * Copies a log to a smaller data file, because LMDB never shrinks its files. The copy is written in chunks, between
- * which the log may change, and then replaces the original. A crash leaves one of the two files, complete.
+ * which the log may change, and then replaces the original. A crash leaves either the original or the copy, complete.
  */
 final class LmdbDataFileShrinker implements Closeable {
     private static final String FOLDER = "smaller";

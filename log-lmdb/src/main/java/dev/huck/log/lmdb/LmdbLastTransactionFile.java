@@ -24,7 +24,7 @@ final class LmdbLastTransactionFile implements Closeable {
     private static final byte FORMAT = 1;
     private static final int BYTES = 1 + Integer.BYTES + Long.BYTES;
 
-    // Not a FileChannel, because interrupting the writing thread would close it.
+    // The file is not opened as a FileChannel, because interrupting the writing thread would close a channel.
     private final RandomAccessFile file;
     private final Path directory;
     private final LmdbDiskOperations disk;

@@ -31,7 +31,7 @@ final class LmdbLibraryLoader {
 
     /**
      * Sets the properties that tell lmdbjava and jffi where to find their libraries. Only has an effect before the
-     * first use of either. The user's settings take precedence.
+     * first use of lmdbjava or jffi. The user's settings take precedence.
      */
     static synchronized void prepare(Path directory) throws IOException {
         // Otherwise jffi uses sun.misc.Unsafe, which newer JDKs warn about and later ones will refuse.

@@ -133,7 +133,7 @@ class SettingsPrinterTest {
                 {"hunter2"},
             }) {
                 if (line.length == 1 && line[0].equals("hunter2") && !variables.equals(handedOn)) {
-                    continue; // Nothing marks this word as a secret.
+                    continue; // Nothing marks the lone argument "hunter2" as a secret.
                 }
                 String[] print = new String[line.length + 1];
                 System.arraycopy(line, 0, print, 1, line.length);

@@ -42,7 +42,7 @@ public final class MembershipChange {
     }
 
     /**
-     * One step of a change.
+     * One step of a membership change.
      *
      * @param kind the type of the step
      * @param member the member's id or address, or a new node's address

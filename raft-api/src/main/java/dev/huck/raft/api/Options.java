@@ -328,7 +328,7 @@ public final class Options {
 
     /**
      * The size of the node's directory above which the node warns: in its log, with {@link NodeEvent.SpaceLow} and in
-     * {@code INFO}. It always warns when the file system is nearly full.
+     * {@code INFO}. The node always warns when the file system is nearly full.
      *
      * @return bytes; default 0: no limit
      */

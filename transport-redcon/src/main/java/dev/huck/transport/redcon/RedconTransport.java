@@ -248,7 +248,10 @@ final class RedconTransport implements Transport {
         }
     }
 
-    /** Creates a link to a peer. Only one of the two links to a peer reports whether the peer is reachable. */
+    /**
+     * Creates a link to a peer. Each peer has an ordinary link and a control link, and only one of them reports whether
+     * the peer is reachable.
+     */
     private PeerLink link(String peer, boolean reportsReachability) {
         EventLoop loop = threads.group().next();
         String host = HostPort.parse(peer).map(HostPort::host).orElse("");

@@ -266,8 +266,8 @@ class ConnectionLimitsTest {
             slow.socket.setReceiveBufferSize(4096);
             slow.ask("PING\r\n", 7); // so that this client gets the first session
             RawSocketClient other = served.connect();
-            // These commands arrive in one read. Reading pauses only after that read, so all their replies must be
-            // buffered.
+            // The 100 commands below arrive in one read. Reading pauses only after that read, so all their replies must
+            // be buffered.
             slow.send("ZEROS 1000000\r\n".repeat(100));
             await().until(() -> served.engine.sessions.get(0).closed);
             assertEquals("+PONG\r\n", other.ask("PING\r\n", 7));

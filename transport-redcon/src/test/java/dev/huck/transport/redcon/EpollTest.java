@@ -46,7 +46,7 @@ class EpollTest {
 
     @Test
     void halfClosedClientIsNotReadWhileTheEngineHasPausedReading() throws Exception {
-        int many = 9_000; // These commands fit into the socket's buffer.
+        int many = 9_000; // This many commands fit into the socket's buffer.
         try (TransportFixture served = new TransportFixture()) {
             served.engine.pausesReading = true;
             HostPort address = HostResolver.parse(served.transport.address());

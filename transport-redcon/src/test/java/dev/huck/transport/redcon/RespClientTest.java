@@ -73,7 +73,7 @@ class RespClientTest {
         String bulk = "$" + value.length() + "\r\n" + value + "\r\n";
         String commands = "PING a\r\n*2\r\n$4\r\nECHO\r\n" + bulk + "PING b\r\n";
         String replies = "$1\r\na\r\n" + bulk + "$1\r\nb\r\n";
-        // Not assertEquals, whose failure message would contain the whole value.
+        // The test avoids assertEquals, whose failure message would contain the whole value.
         assertTrue(replies.equals(served.connect().ask(commands, replies.length())));
         // A half-closed client is read to the end, even while a buffer is being allocated for it.
         assertEquals(

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replication connection to a Redis server. The replication library speaks the protocol but does not parse the
- * payload, because it would drop unknown commands, fail on infinite scores, and continue after a listener's exception.
+ * payload, because the library's parser would drop unknown commands, fail on infinite scores, and continue after a
+ * listener's exception.
  */
 final class RedisReplicationLink extends RedisSocketReplicator {
     /** The length of the marker that ends a dump whose size was not announced. */

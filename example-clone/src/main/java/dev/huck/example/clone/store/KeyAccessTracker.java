@@ -11,7 +11,7 @@ public final class KeyAccessTracker {
     private final RecentlyReadKeys reads = new RecentlyReadKeys();
     /**
      * The time, in milliseconds, at which access tracking started. A key without an access record has not been accessed
-     * since.
+     * since tracking started.
      */
     private long since;
     /** The most recently accessed key. A write looks a key up and then changes it, which counts as a single access. */
@@ -39,7 +39,7 @@ public final class KeyAccessTracker {
             AccessRecord before = stats.get(key);
             long now = ExpiryIndex.now(write);
             stats.put(key, before == null ? AccessRecord.first(now) : before.afterAccesses(now, 1, write.random()));
-        } else if (stats.get(key) == null) { // The same write command has deleted the key since its first access.
+        } else if (stats.get(key) == null) { // The current write command accessed the key earlier, and then deleted it.
             stats.put(key, AccessRecord.first(ExpiryIndex.now(write)));
         }
     }

@@ -16,7 +16,7 @@ public final class ListValue {
     private final CollectionElementStore store;
     private final BTreePrefixView chunks;
     private final long id;
-    /** The lowest and highest chunk numbers. Removing elements may leave gaps between the two. */
+    /** The lowest and highest chunk numbers. Removing elements may leave gaps between these two numbers. */
     private long first;
 
     private long last;

@@ -30,7 +30,10 @@ public final class PackedFields {
         return bytes[0] & 0xff;
     }
 
-    /** Whether the field and value are within the limits, so that {@link #with} can add them. */
+    /**
+     * Whether the field and value are within the limits on length and number of fields, so that {@link #with} can add
+     * them.
+     */
     boolean canFit(byte[] field, byte[] value) {
         return field.length <= MAX_FIELD_BYTES
                 && value.length <= MAX_FIELD_BYTES

@@ -51,7 +51,10 @@ record PointBlock(long[] times, double[] values) {
         return first(size(), each -> isLate.test(times[each]));
     }
 
-    /** Finds by binary search the first index at which a predicate holds. It must hold for all later indexes too. */
+    /**
+     * Finds by binary search the first index at which a predicate holds. The predicate must hold for all later indexes
+     * too.
+     */
     static int first(int count, IntPredicate isTrue) {
         int low = 0;
         int high = count;

@@ -3,8 +3,8 @@ package dev.huck.log.lmdb.page;
 import java.io.IOException;
 
 /**
- * The content of one of LMDB's two meta pages. A commit overwrites the older meta page, so their transaction ids differ
- * by one.
+ * The content of one of LMDB's two meta pages. A commit overwrites the older meta page, so the two pages' transaction
+ * ids differ by one.
  *
  * @param number the page number, 0 or 1
  * @param pageBytes the size of a page

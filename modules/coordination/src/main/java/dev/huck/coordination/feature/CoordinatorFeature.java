@@ -61,9 +61,9 @@ public interface CoordinatorFeature {
 
     /**
      * Called once in a cluster that was restored from a backup, or forced from one surviving node. The old cluster may
-     * have continued, and its clients may still hold tokens and change numbers from that time. The feature must never reuse
-     * those numbers, here or in another cluster restored from the same backup. Replicated time is larger than all of
-     * them.
+     * have continued, and its clients may still hold tokens and change numbers that it issued while it continued. The
+     * feature must never reuse those numbers, in this cluster or in another cluster restored from the same backup.
+     * Replicated time is larger than all of those numbers.
      *
      * @param context the log position, replicated time and random numbers
      */

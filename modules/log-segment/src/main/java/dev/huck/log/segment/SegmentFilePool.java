@@ -155,7 +155,7 @@ final class SegmentFilePool implements Closeable {
         }
     }
 
-    /** Deletes a file without live entries, if there are more than {@code kept} of them. */
+    /** Deletes a file without live entries, if there are more than {@code kept} such files. */
     void deleteOneSpare(int kept) {
         if (hasSpare() && spareFiles.size() > kept) {
             delete(spareFiles.remove());

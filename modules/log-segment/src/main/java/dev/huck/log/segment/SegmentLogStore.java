@@ -162,7 +162,7 @@ final class SegmentLogStore extends AbstractLogStore {
                     .firstEntry()
                     .getValue()
                     .name()
-                    .previousSegment(); // That segment is missing, and may be restored.
+                    .previousSegment(); // The oldest segment's predecessor is missing, and may be restored.
         }
         LogSegment segment = files.createSegment(new LogSegment.SegmentFileName(
                 number, previousSegment, last.index() + 1, last.term(), base, random.nextInt()));

@@ -24,7 +24,7 @@ final class SegmentSyncMarker implements Closeable {
     private static final byte FORMAT = 1;
     private static final int BYTES = 1 + 2 * Integer.BYTES + 4 * Long.BYTES;
 
-    // Not a FileChannel, because interrupting the writing thread would close it.
+    // The file is not opened as a FileChannel, because interrupting the writing thread would close a channel.
     private final RandomAccessFile file;
     private final int bootIdChecksum;
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);

@@ -9,8 +9,8 @@ import java.util.List;
  */
 final class LuaFunctionInstrumenter {
     /**
-     * The helpers that the sandbox provides under these names. They are the first upvalues of every function, so no
-     * script can refer to them.
+     * The helpers that the sandbox provides under the names of this enum's constants. They are the first upvalues of
+     * every function, so no script can refer to them.
      */
     enum SandboxHelper {
         TYPE,

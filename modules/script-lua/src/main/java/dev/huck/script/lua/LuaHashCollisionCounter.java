@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
  * string that is created again is not counted twice.
  */
 final class LuaHashCollisionCounter {
-    /** Lua hashes all bytes of strings shorter than this. */
+    /** Lua hashes all bytes of a string that is shorter than this number of bytes. */
     static final int LONG_STRING_BYTES = 32;
     /** This many string comparisons count as one step. */
     static final int COMPARISONS_PER_STEP = 8;

@@ -136,7 +136,7 @@ class LuaEngineTest extends LuaEngineTestBase {
             try {
                 run(script);
             } catch (CommandException e) {
-                // Refusing the change is fine too.
+                // The test also passes if the Lua engine refuses the script's change.
             }
         }
         called.clear();

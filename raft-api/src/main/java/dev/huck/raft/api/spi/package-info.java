@@ -1,7 +1,7 @@
 /**
  * Interfaces for plug-ins: the consensus {@link dev.huck.raft.api.spi.Engine}, the
  * {@link dev.huck.raft.api.spi.LogStore} and the {@link dev.huck.raft.api.spi.Transport}. Applications do not need
- * them.
+ * these interfaces.
  *
  * <p>To write a plug-in, implement {@code Engine}, {@link dev.huck.raft.api.spi.LogStoreProvider} or
  * {@link dev.huck.raft.api.spi.TransportProvider} and register it for {@link java.util.ServiceLoader}.

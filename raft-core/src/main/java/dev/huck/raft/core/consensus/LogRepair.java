@@ -238,7 +238,7 @@ final class LogRepair {
     void serveFetch(FetchEntries request) {
         long next = request.previous().index() + 1;
         if (servedFetch != null) {
-            return; // One request at a time; the other node asks again.
+            return; // Only one fetch request is served at a time; the requesting node asks again.
         }
         servedFetch = request;
         servedFetchToken = raft.nextToken();

@@ -267,7 +267,7 @@ final class ForceNewCluster implements DirectoryChange {
         Path log = node.directory().resolve(LogFolder.NAME);
         LogStoreProvider provider = ProductionEnvironment.logStoreIn(log);
         if (provider == null) {
-            return; // The log is missing; a start creates a new one.
+            return; // The log is missing; the node creates a new log at its next start.
         }
         Path fresh = node.directory().resolve(LogStoreConversion.NEW_LOG_FOLDER);
         environment.disk().deleteFolder(LogStoreConversion.NEW_LOG_FOLDER);

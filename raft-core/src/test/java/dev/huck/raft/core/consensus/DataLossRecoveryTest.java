@@ -48,7 +48,9 @@ class DataLossRecoveryTest {
                 .orElseThrow();
     }
 
-    /** Commits three entries, then lets a follower lose power and the last two of them. Returns that follower. */
+    /**
+     * Commits three entries, then lets a follower lose the last two entries in a power failure. Returns that follower.
+     */
     private ScriptedNode followerThatLostEntries(ScriptedNode leader) {
         for (String name : List.of("a", "b", "c")) {
             cluster.propose(leader, name);

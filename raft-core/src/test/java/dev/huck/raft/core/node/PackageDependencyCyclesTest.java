@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class PackageDependencyCyclesTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
 
-    /** These packages refer to each other. They are released API, so their classes can't move. */
+    /** The API and SPI packages refer to each other. They are released API, so their classes can't move. */
     private static final Set<String> RELEASED = Set.of("dev.huck.raft.api", "dev.huck.raft.api.spi");
 
     private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");

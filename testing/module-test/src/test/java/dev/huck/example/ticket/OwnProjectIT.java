@@ -89,7 +89,7 @@ class OwnProjectIT {
     private static Process start(Path directory, List<String> command) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-        // These builds end before the optimizing compiler pays off.
+        // The Maven builds of this test end before the JVM's optimizing compiler pays off.
         builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (given, more) -> given + " " + more);
         return builder.start();
     }

@@ -333,7 +333,8 @@ class MembershipChangeIT {
                             && lines.get(0).contains("RAFTADDPEER " + lost.address() + " at the leader")
                             && lines.get(0).contains("empty " + lost.data().toRealPath()),
                     lines.get(0));
-            // Of the two remedies in the advice, this tests RAFTADDPEER, which needs no restart.
+            // The logged advice offers RAFTADDPEER or a restart with --join. This test uses RAFTADDPEER, which needs no
+            // restart.
             assertEquals("OK", cluster.awaitLeader().ask("RAFTADDPEER", lost.address()));
             cluster.awaitVoters(2);
         }

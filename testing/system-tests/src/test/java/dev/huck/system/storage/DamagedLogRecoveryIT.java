@@ -176,8 +176,8 @@ class DamagedLogRecoveryIT {
             NodeProcess leader = cluster.awaitLeader();
             KeyAssertions.writeKeys(leader, "before:", KEYS);
             if (backend.equals("segment")) {
-                KeyAssertions.writeKeys(
-                        leader, "more:", KEYS); // Makes the log far longer than the two reads that succeed.
+                // Makes the log far longer than the two reads that strace lets succeed below.
+                KeyAssertions.writeKeys(leader, "more:", KEYS);
             }
             cluster.awaitCaughtUp();
             NodeProcess damaged = cluster.others(leader).get(0);

@@ -25,10 +25,10 @@ public final class ClientInfo {
     private volatile MovingPushMessageSender.MovingEndpointType endpoint =
             MovingPushMessageSender.MovingEndpointType.UNWANTED;
 
-    /** Not volatile: written once per read, and an outdated value does no harm. */
+    /** This field is not volatile: it is written once per read, and an outdated value does no harm. */
     private int partialCommandBytes;
 
-    /** Not volatile: written once per command, and an outdated value does no harm. */
+    /** This field is not volatile: it is written once per command, and an outdated value does no harm. */
     private String command = "NULL";
 
     ClientInfo(long id, ClientSocket socket) {

@@ -121,8 +121,8 @@ public final class PopRedelivery {
                 commands.run(context, command, new DiscardingReply());
             }
         } catch (CommandException e) {
-            // Push-back commands run even when memory is full, so the error means that the key holds another type. The
-            // write of that value would have overwritten these elements too.
+            // Push-back commands run even when memory is full, so the error means that the key holds a value of another
+            // type. The write that stored that value would have overwritten the popped elements too.
             LOG.warn(
                     "dropped an unconfirmed pop in database {}, as it can't be put back: {};"
                             + " use each key for one type only",

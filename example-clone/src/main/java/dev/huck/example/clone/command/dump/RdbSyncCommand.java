@@ -130,8 +130,8 @@ public final class RdbSyncCommand {
                     try {
                         send(connection, download);
                     } catch (IOException | UncheckedIOException e) {
-                        // The client has disconnected or stopped reading. It has received the length, so it can detect
-                        // the truncated dump.
+                        // The client has disconnected or stopped reading. It has received the dump's length, so it can
+                        // detect the truncated dump.
                     } finally {
                         RUNNING.release();
                         connection.close();

@@ -140,8 +140,8 @@ final class HyperLogLog {
     }
 
     /**
-     * Estimates the number of distinct elements. Like Redis, this method uses Ertl's formula (arXiv:1702.01284), so the
-     * two results are identical.
+     * Estimates the number of distinct elements. Like Redis, this method uses Ertl's formula (arXiv:1702.01284), so its
+     * result is identical to Redis's.
      */
     long estimate() {
         int[] frequency = new int[64];

@@ -166,9 +166,10 @@ public final class ExactlyOneReplyGuard implements Reply {
     }
 
     /**
-     * Returns what {@link #resultHash} would be if the state machine were written in the other style. With a command
-     * table, the result is the reply that the handler wrote; in the free form, it is the value that {@code mutate}
-     * returned. The hash is only correct if the reply directly represents the result.
+     * Returns what {@link #resultHash} would be if a state machine with a command table were written in the free form
+     * (without a table), or vice versa. With a command table, the result is the reply that the handler wrote; in the
+     * free form, it is the value that {@code mutate} returned. The hash is only correct if the reply directly
+     * represents the result.
      */
     public long alternateHash() {
         if (result instanceof DelegatedResult apart) {

@@ -32,8 +32,8 @@ public sealed interface JoinMessage extends PeerMessage {
 
     /**
      * A leader's question whether a join request is still valid: the request may be delayed, and its sender stopped and
-     * replaced. A node that still wants to join repeats its request with this basis. The leader carries out the
-     * repeated request if the configuration and term have not changed since.
+     * replaced. A node that still wants to join repeats its request with this message's {@code basis}. The leader
+     * carries out the repeated request if the configuration and term have not changed since the leader asked.
      *
      * @param storeId the joining node's store id
      * @param basis index of the current configuration, and the leader's term

@@ -24,7 +24,7 @@ public interface EventThread {
         return false;
     }
 
-    /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for that. */
+    /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for the thread to end. */
     void close();
 
     /** A handle for cancelling a scheduled task. */

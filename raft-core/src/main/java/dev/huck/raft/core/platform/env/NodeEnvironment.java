@@ -91,8 +91,8 @@ public interface NodeEnvironment extends AutoCloseable {
 
     /**
      * Renames a damaged log, so that {@link #openLog} creates a new one. No log store may be open. The rename is
-     * durable on return. At most two damaged logs are kept: that of the last first failure, and that of the last
-     * repeated failure.
+     * durable on return. At most two damaged logs are kept: the latest log set aside with {@code again} false, and the
+     * latest log set aside with {@code again} true.
      *
      * @param again whether this is a repeated failure, so that the log set aside earlier must be kept as well
      * @return the damaged log's new path, for messages

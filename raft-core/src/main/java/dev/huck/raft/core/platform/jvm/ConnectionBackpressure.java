@@ -37,7 +37,7 @@ public final class ConnectionBackpressure {
         return outstanding.get() == 0;
     }
 
-    /** Counts new operations; must be called before another thread sees them. */
+    /** Counts new operations; must be called before another thread sees the operations. */
     public void begin(int count) {
         outstanding.addAndGet(count);
     }

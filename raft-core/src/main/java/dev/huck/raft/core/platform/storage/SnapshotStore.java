@@ -163,15 +163,19 @@ public final class SnapshotStore implements AutoCloseable {
         disk.rename(meanwhile, name);
     }
 
-    /** Completes a rewrite of a snapshot's name that a crash interrupted between the two renames. */
+    /**
+     * Completes a {@link #rewriteName} that a crash interrupted between the rename to the temporary name and the rename
+     * back.
+     */
     private String finishNameRewrite(String listed, List<String> all) throws IOException {
         String name =
                 listed.startsWith(REWRITE_PREFIX) ? FOLDER + "/" + listed.substring(REWRITE_PREFIX.length()) : listed;
         if (name.equals(listed) || !NAME.matcher(name).matches()) {
             return listed;
         }
-        if (all.contains(
-                name)) { // The directory was copied between the two renames. The file with the final name is complete.
+        if (all.contains(name)) {
+            // The directory was copied between the two renames of rewriteName. The file with the final name is
+            // complete.
             disk.delete(listed);
             return listed;
         }

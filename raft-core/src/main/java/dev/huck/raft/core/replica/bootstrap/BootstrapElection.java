@@ -37,7 +37,7 @@ final class BootstrapElection {
     record JoinCluster() implements BootstrapStep {}
 
     /**
-     * Promise another node to wait for its cluster and never to create one.
+     * Promise another node to wait for its cluster and never to create a cluster.
      *
      * @param to the store id of the node that receives the promise
      */

@@ -109,8 +109,8 @@ public final class ForwardingClient {
     /** The sequence number from which on the leader has accepted no commands. */
     private long firstUnaccepted = Long.MAX_VALUE;
     /**
-     * The sequence numbers of other commands that the leader has refused. They stay in {@link #sent} until the link is
-     * abandoned.
+     * The sequence numbers of commands that the leader has refused, apart from those that {@link #firstUnaccepted}
+     * covers. They stay in {@link #sent} until the link is abandoned.
      */
     private final Set<Long> refused = new HashSet<>();
 

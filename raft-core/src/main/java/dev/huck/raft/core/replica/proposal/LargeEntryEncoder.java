@@ -85,7 +85,7 @@ public final class LargeEntryEncoder {
 
     private void ready(List<ClientRequest> writes, byte[] entry) {
         if (encodingWrites != writes) {
-            return; // One of these writes has failed meanwhile, or they are encoded again.
+            return; // One of the writes has failed during the encoding, or the writes are being encoded again.
         }
         encoded = entry;
         onReady.run();

@@ -246,7 +246,7 @@ public final class StartupLogRecovery implements AutoCloseable {
 
     /**
      * Whether other nodes may have this node's entries. An existing salvaged tail shows that an earlier start has
-     * already decided so.
+     * already decided that they may.
      */
     private boolean othersMayHaveEntries(NodeRecord record, @Nullable SnapshotInfo newest) throws IOException {
         return !record.seen().isEmpty()

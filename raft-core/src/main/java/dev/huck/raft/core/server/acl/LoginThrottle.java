@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Slows down password guessing. After a few failed logins, each further failure adds a delay of a tenth of a second,
  * shared by all connections of a host that try the same user. Correct passwords are delayed too, because otherwise the
- * response time would reveal them.
+ * response time would reveal which password is correct.
  *
  * <p>Pairs of host and user are hashed into a fixed number of buckets, so that guessing can't exhaust memory; a
  * collision only lengthens the delay. Thread-safe.

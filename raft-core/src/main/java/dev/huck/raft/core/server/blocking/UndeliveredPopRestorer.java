@@ -28,8 +28,8 @@ public final class UndeliveredPopRestorer {
     private static final Logger LOG = LoggerFactory.getLogger(UndeliveredPopRestorer.class);
     private static final long RETRY_NANOS = 200_000_000L;
     /**
-     * The retries last at least a minute. They stop after that, because the key may have been deleted on purpose
-     * meanwhile.
+     * The retries last at least a minute. They stop after that time, because the key may have been deleted on purpose
+     * since the pop.
      */
     private static final int MAX_ATTEMPTS = 300;
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code ACL SAVE} and {@code ACL LOAD}, which use the file {@code users.acl} in the node's directory. The cluster does
- * not need the file, as users are stored in the log and in snapshots. It lets an operator read and edit the users, and
- * copy them to another cluster.
+ * not need the file, as users are stored in the log and in snapshots. The file lets an operator read and edit the
+ * users, and copy them to another cluster.
  */
 final class AclFileCommands {
     private static final String FILE_NAME = "users.acl";

@@ -190,7 +190,8 @@ final class ConfigCommands {
         if (!fixed.containsKey(name)) {
             throw new CommandException("ERR Unknown option or number of arguments for CONFIG SET - '" + typed + "'");
         }
-        // Setting an immutable option to its current value succeeds, because clients and test suites do that.
+        // Setting an immutable option to its current value succeeds, because clients and test suites set options in
+        // that way.
         if (!value.equalsIgnoreCase(fixed.get(name))) {
             throw failed(name, "can't set immutable config");
         }

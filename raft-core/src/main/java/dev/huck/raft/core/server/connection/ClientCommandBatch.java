@@ -18,8 +18,8 @@ final class ClientCommandBatch {
     private @Nullable QueuedClientCommand first;
     private @Nullable QueuedClientCommand last;
     /**
-     * The operation that is charged for a byte array shared by several commands. It is the latest of these operations,
-     * and so the last to release the array.
+     * The operation that is charged for a byte array shared by several commands. It is the latest of the operations
+     * that share the array, and so the last to release the array.
      */
     private @Nullable QueuedClientCommand chargedOperation;
 

@@ -79,7 +79,7 @@ public final class CommandPreparer {
         }
     }
 
-    /** One preparation. It acts as a connection for the single prepared command, and buffers that command's reply. */
+    /** The preparation of one command. It acts as a connection for that command, and buffers the command's reply. */
     final class PreparedExecution implements ClientConnection, SingleReplyConnection {
         private final SharedConnectionContext context;
         private final StateMachineRunner runner;

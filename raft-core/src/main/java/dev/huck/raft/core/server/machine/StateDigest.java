@@ -22,8 +22,8 @@ public final class StateDigest {
     private static final int INITIAL_CAPACITY = 1 << 10;
 
     /**
-     * The number of recent entries that can be rehashed with the alternative result hashes. It exceeds the number of
-     * entries applied during a divergence search.
+     * The number of recent entries that can be rehashed with the alternative result hashes (see
+     * {@link ExactlyOneReplyGuard#alternateHash}). It exceeds the number of entries applied during a divergence search.
      */
     private static final int MAX_REHASHED_ENTRIES = 1 << 14;
 

@@ -335,7 +335,7 @@ class SnapshotStoreTest {
     @Test
     void startupFailsIfTheSnapshotNamesCannotBeSynced() throws IOException {
         SnapshotFixtures.save(files, 150, 3);
-        int nameSync = 2; // the operation after the two renames
+        int nameSync = 2; // the operation after startup has renamed the snapshot to a temporary name and back
         disk.failAt(nameSync);
         assertThrows(IOException.class, () -> SnapshotStore.open(disk, SnapshotFixtures.KEPT));
     }

@@ -238,7 +238,7 @@ class SelfRegistrationTest {
         assertEquals(Set.of("host:2"), askedAt);
     }
 
-    /** Nodes that started late may know only other nodes that are waiting too. */
+    /** Nodes that started late may know only other nodes that are also waiting for a cluster. */
     @Test
     void memberOfBootstrappedClusterContactsNodesThatMissedTheBootstrap() {
         setConfiguration(5, member(9, "host:9", VotingStatus.VOTER), member(1, "host:1", VotingStatus.VOTER));

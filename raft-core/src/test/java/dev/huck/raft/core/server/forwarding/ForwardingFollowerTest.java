@@ -214,7 +214,7 @@ final class ForwardingFollowerTest {
         assertEquals(List.of(Answer.Outcome.ANSWERED, Answer.Outcome.UNKNOWN), outcomes);
     }
 
-    /** Older nodes decode these replies, and sessions store them. */
+    /** Older nodes decode the encoded error replies, and sessions store them. */
     @Test
     void unmarkedMachineErrorIsEncodedLikeAnyOtherError() {
         ReplyCodec reply = new ReplyCodec();

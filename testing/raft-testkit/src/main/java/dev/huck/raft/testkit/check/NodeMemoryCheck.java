@@ -13,8 +13,8 @@ import dev.huck.raft.core.model.cluster.SessionLimits;
  */
 public final class NodeMemoryCheck {
     private static final String BOUNDS = "memory stays within its bounds";
-    // These limits are copied from the documentation. If they were read from the engine, a wrong limit there would go
-    // unnoticed.
+    // The limits below are copied from the documentation. If they were read from the Raft engine, a wrong limit in the
+    // engine would go unnoticed.
 
     /** Maximum number of messages held back until their term is durable. */
     private static final int MAX_HELD_BACK_MESSAGES = 256;

@@ -52,7 +52,7 @@ public enum SimFaultKind {
             "process: a node is killed between events, inside an operation, or right before a sync"),
     /** A crash also loses unsynced writes. */
     POWER_CUT(RateUnit.SHARE, 0.95, 0.3, 1, "process: crashes that lose, keep or tear unsynced writes"),
-    /** The power fails between the two syncs of one write. */
+    /** The power fails within one write, between the sync of the log and the sync of the node file. */
     CUT_BETWEEN(
             RateUnit.EVERY,
             0.4,

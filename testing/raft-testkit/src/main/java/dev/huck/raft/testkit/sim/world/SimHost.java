@@ -427,7 +427,7 @@ public final class SimHost {
         failing &= log.hasUntrustedEntries();
     }
 
-    /** Returns the entries that the node had acknowledged when it lost some of them. */
+    /** Returns all entries that the node had acknowledged at the moment when it lost some of those entries. */
     public List<LogPosition> forgotten() {
         return forgotten;
     }
