@@ -8,6 +8,7 @@ import dev.huck.raft.api.ExactlyOnceClient;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
@@ -216,7 +217,7 @@ public final class HuckClient implements Client {
         } else {
             queue.add(request);
         }
-        return request.future().minimalCompletionStage();
+        return DeadlockCheckedFuture.of(request.future(), loop::inEventLoop);
     }
 
     private static long deadline(Duration limit) {

@@ -24,6 +24,8 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,6 +74,26 @@ class HuckClientTest {
                         remote.send(command).toCompletableFuture().join(),
                         command.toString());
             }
+        }
+    }
+
+    @Test
+    void waitingForAReplyInACallbackFailsAtOnce() {
+        Thread caller = Thread.currentThread();
+        try (HuckClient client = HuckClient.connect(leader())) {
+            ExecutionException failure = assertThrows(ExecutionException.class, () -> {
+                // A callback runs on the caller's thread if the reply has already arrived.
+                boolean ranOnCaller = true;
+                while (ranOnCaller) {
+                    ranOnCaller = client.send("count")
+                            .thenApply(first -> Thread.currentThread().equals(caller)
+                                    || join(client, "count").isError())
+                            .toCompletableFuture()
+                            .get(30, TimeUnit.SECONDS);
+                }
+            });
+            assertInstanceOf(IllegalStateException.class, failure.getCause());
+            assertInstanceOf(Result.Int.class, client.call("count"));
         }
     }
 
