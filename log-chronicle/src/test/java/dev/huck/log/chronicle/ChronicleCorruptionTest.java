@@ -131,7 +131,7 @@ class ChronicleCorruptionTest {
         HEADER_BIT(1) {
             @Override
             void applyTo(RecordLocation record) throws IOException {
-                record.flip(HEADER + 16 + 7); // a bit of the index
+                record.flip(HEADER + 16 + 7); // This flips a bit of the record's index.
             }
         },
         DURABLE_BIT(1) {
@@ -174,7 +174,7 @@ class ChronicleCorruptionTest {
         NOT_COMPLETE(0) {
             @Override
             void applyTo(RecordLocation record) throws IOException {
-                record.flip(3); // bit 0x10 of the length's last byte
+                record.flip(3); // This flips bit 0x10 in the last byte of the record's length.
                 record.write(3, (byte) 0x80);
             }
         },

@@ -20,7 +20,7 @@ public sealed interface Result {
      *
      * @param message starts with an error code
      */
-    @SuppressWarnings("JavaLangClash") // always qualified as Result.Error
+    @SuppressWarnings("JavaLangClash") // This type is always written as Result.Error.
     record Error(String message) implements Result {}
 
     /**

@@ -142,7 +142,8 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     /** Called when this connection's slot has been given to a newer connection. */
     private void onEvicted() {
         if (isDecided) {
-            channel.close(); // an over-limit client, or a peer that has not authenticated yet
+            // The connection belongs to a client over the limit, or to a peer that has not authenticated yet.
+            channel.close();
         } else {
             refuseAsFull();
         }

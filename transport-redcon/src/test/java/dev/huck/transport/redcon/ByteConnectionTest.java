@@ -51,7 +51,7 @@ class ByteConnectionTest {
 
         private void recordEvent(String event) {
             Consumer<String> then =
-                    onEvent; // read first, because a test that has seen the event may replace the callback
+                    onEvent; // Read the callback first: a test that has seen the event may replace it.
             events.add(event);
             then.accept(event);
         }
@@ -189,7 +189,7 @@ class ByteConnectionTest {
             RawSocketClient wire = served.connect().send("!");
             RecordingHandler visit = nextHandler();
             assertTrue(visit.connection.isWritable());
-            visit.write("x".repeat(32 * MIB)); // more than the kernel buffers
+            visit.write("x".repeat(32 * MIB)); // This is more data than the kernel can buffer.
             assertFalse(visit.connection.isWritable());
             assertEquals("+PONG\r\n", served.exchange("PING\r\n"));
             assertEquals(0, visit.writable.availablePermits());

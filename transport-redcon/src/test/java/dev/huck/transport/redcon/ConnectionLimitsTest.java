@@ -246,7 +246,7 @@ class ConnectionLimitsTest {
                     wire = served.connect().send("PI");
                 }
                 commandBegan = now;
-                Thread.sleep(5); // paces the client; nothing is waited for
+                Thread.sleep(5); // The sleep only paces the client; it waits for no event.
             }
         }
     }
@@ -264,7 +264,7 @@ class ConnectionLimitsTest {
         try (TransportFixture served = served(TransportFixture.options().maxOutputBytes(4 << 20))) {
             RawSocketClient slow = served.connect();
             slow.socket.setReceiveBufferSize(4096);
-            slow.ask("PING\r\n", 7); // so that this client gets the first session
+            slow.ask("PING\r\n", 7); // This PING ensures that the slow client gets the first session.
             RawSocketClient other = served.connect();
             // The 100 commands below arrive in one read. Reading pauses only after that read, so all their replies must
             // be buffered.
@@ -320,7 +320,7 @@ class ConnectionLimitsTest {
                 RawSocketClient wire = served.connect();
                 wire.socket.setReceiveBufferSize(4096);
                 wire.send("ZEROS 1000000\r\n"
-                        .repeat(6)); // within the limit for one client, but beyond the budget for all together
+                        .repeat(6)); // The replies fit one client's limit, but together exceed the shared budget.
                 slow.add(wire);
             }
             RawSocketClient other = served.connect();

@@ -37,7 +37,7 @@ class EpollTest {
                 // The engine gets two items: the command and the end of the connection.
                 await().until(() ->
                         served.engine.batches.stream().mapToInt(size -> size).sum() == 2);
-                client.setSoLinger(true, 0); // so that closing resets the connection
+                client.setSoLinger(true, 0); // With a linger time of 0, closing resets the connection.
             }
             await().until(() -> served.engine.sessions.get(0).closed);
             goOn.countDown();

@@ -132,7 +132,7 @@ class MalformedInputTest {
         RawSocketClient next = served.connect();
         next.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(1 << 20))
                 .read(7);
-        awaitPartialBytes(1 << 20); // succeeds only if the rejected client's memory was released
+        awaitPartialBytes(1 << 20); // This wait succeeds only if the rejected client's memory was released.
     }
 
     @Test

@@ -35,7 +35,8 @@ class ProtocolDetectionTest {
             RawSocketClient other = served.connect();
             for (char next : "lines, please\necho hello".toCharArray()) {
                 wire.send("" + next);
-                assertEquals("+PONG\r\n", other.ask("PING\r\n", 7)); // so that the transport reads each byte separately
+                // The other client's round trip makes the transport read each byte separately.
+                assertEquals("+PONG\r\n", other.ask("PING\r\n", 7));
             }
             assertEquals("hello\n", wire.ask("\n", 6));
         }

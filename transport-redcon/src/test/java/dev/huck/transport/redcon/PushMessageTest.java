@@ -41,7 +41,7 @@ class PushMessageTest {
             while (!served.engine.sessions.get(0).closed) {
                 for (int i = 0;
                         i < 1000;
-                        i++) { // keeps pushing after the overflow, until the event loop has closed the connection
+                        i++) { // Keep pushing after the overflow, until the event loop has closed the connection.
                     push(connection(served), "x".repeat(1000));
                 }
                 assertEquals("+PONG\r\n", other.ask("PING\r\n", 7));

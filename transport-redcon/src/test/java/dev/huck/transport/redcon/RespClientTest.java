@@ -198,7 +198,7 @@ class RespClientTest {
     @Test
     void clientThatDoesNotReadCanBeKilled() throws IOException {
         RawSocketClient victim = served.connect();
-        victim.ask("PING\r\n", 7); // so that this client gets id 1
+        victim.ask("PING\r\n", 7); // This PING ensures that the victim gets client id 1.
         victim.send("ZEROS 20000000\r\n");
         await().until(() -> served.exchange("CLIENT LIST ID 1\r\n").matches("(?s).* omem=[1-9].*"));
         assertEquals(":1\r\n", served.exchange("CLIENT KILL ID 1\r\n"));

@@ -283,7 +283,7 @@ final class TreeChangeBroadcaster implements MessageListener {
             }
             for (ReplyFields event : window.events()) {
                 if (!subscriber.isWritable()) {
-                    return; // continues when the connection is writable again
+                    return; // Sending continues when the connection is writable again.
                 }
                 subscriber.write(event.number("id"), encoded(event, event.number("last")));
             }

@@ -52,8 +52,9 @@ final class LuaBytecodeRewriter {
 
     private void copyFunction() {
         copyString(); // the source name
-        copy(2 * Integer.BYTES); // the function's first and last line
-        ensureCapacity(1).put((byte) (in.get() + SandboxHelper.ALL.size())); // the number of upvalues
+        copy(2 * Integer.BYTES); // Copy the numbers of the function's first and last source line.
+        // The number of upvalues grows by one for each sandbox helper.
+        ensureCapacity(1).put((byte) (in.get() + SandboxHelper.ALL.size()));
         int parameters = in.get(in.position()) & 0xff;
         int flags = in.get(in.position() + 1);
         copy(2);

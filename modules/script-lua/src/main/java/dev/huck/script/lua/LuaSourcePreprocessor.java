@@ -19,7 +19,7 @@ final class LuaSourcePreprocessor {
     static byte[] prepare(byte[] source) {
         String text = new String(source, StandardCharsets.ISO_8859_1);
         StringBuilder changed = new StringBuilder(VARARGS);
-        boolean isHeading = false; // true from "function" to the end of its parameter list
+        boolean isHeading = false; // This flag is true from the keyword "function" to the end of its parameter list.
         boolean hasVarargs = false;
         int at = 0;
         while (at < text.length()) {

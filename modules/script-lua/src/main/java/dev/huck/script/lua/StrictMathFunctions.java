@@ -41,7 +41,7 @@ final class StrictMathFunctions {
      */
     private static double power(double base, double exponent) {
         if (base == 1 || (base == -1 && Double.isInfinite(exponent))) {
-            return 1; // as C's pow defines it
+            return 1; // C's pow function defines the result as 1 in these cases.
         }
         double result = StrictMath.pow(base, exponent);
         boolean isExact =

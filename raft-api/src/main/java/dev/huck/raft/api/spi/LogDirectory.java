@@ -101,7 +101,7 @@ public final class LogDirectory implements AutoCloseable {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
         } catch (AccessDeniedException e) {
-            return false; // unreadable, so the node did not create it
+            return false; // The directory is unreadable, so the node did not create it.
         }
     }
 

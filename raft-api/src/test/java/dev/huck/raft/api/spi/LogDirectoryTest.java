@@ -130,7 +130,7 @@ class LogDirectoryTest {
                         open++;
                     }
                 } catch (NoSuchFileException e) {
-                    // the descriptor that was used for the listing itself
+                    // This descriptor was used for the listing itself and is closed by now.
                 }
             }
         }

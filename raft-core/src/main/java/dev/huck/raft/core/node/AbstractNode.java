@@ -380,7 +380,8 @@ public abstract class AbstractNode implements Node, Gateway {
             LOG.error("this node stops: {}", IoErrors.describe(cause));
             LOG.debug("cause:", cause);
         } else {
-            LOG.error("this node stops: {}", cause.getMessage(), cause); // a bug: debugging it needs the stack trace
+            // Any other cause is a bug, and debugging it needs the stack trace.
+            LOG.error("this node stops: {}", cause.getMessage(), cause);
         }
     }
 

@@ -41,7 +41,7 @@ class DelegatedSnapshotTransferTest {
         behind = cluster.host(leader.id == 1 ? 2 : 1);
         voter = cluster.host(6 - leader.id - behind.id);
         cluster.cutOff.add(behind.id);
-        cluster.run(2000); // until the leader counts the node as unresponsive
+        cluster.run(2000); // Run until the leader counts the node as unresponsive.
         saveSnapshot();
         saveSnapshot();
         assertTrue(leader.runningRaft().base().index() > 1);
@@ -122,7 +122,7 @@ class DelegatedSnapshotTransferTest {
         cluster.run(700);
         assertFalse(reads(learner).isEmpty());
         learner.crash();
-        cluster.run(2000); // the maximum election timeout, plus one retry
+        cluster.run(2000); // Run for the maximum election timeout plus one retry.
         assertFalse(reads(voter).isEmpty());
         read(voter, covered, 3);
         cluster.deliverAll();
@@ -197,7 +197,7 @@ class DelegatedSnapshotTransferTest {
 
     @Test
     void repeatedChunkRequestsStartOnlyOneReadPerPeer() {
-        cluster.run(2000); // several times the leader's reply timeout
+        cluster.run(2000); // Run for several times the leader's reply timeout.
         assertEquals(1, reads(learner).size());
     }
 

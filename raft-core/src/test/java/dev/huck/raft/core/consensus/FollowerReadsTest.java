@@ -50,11 +50,11 @@ class FollowerReadsTest {
     void leaderConfirmsAReadOnlyByAHeartbeatRoundSentAfterTheRequest() {
         follower.step(new RaftEvent.Read(1, true));
         ReadIndexRequest request = (ReadIndexRequest) cluster.network.removeFirst();
-        cluster.run(300); // many heartbeat rounds, all before the request arrives
+        cluster.run(300); // Many heartbeat rounds pass before the request arrives.
         cluster.cutOff.addAll(cluster.hosts.keySet());
         leader.step(new RaftEvent.MessageReceived(request));
         assertTrue(cluster.network.stream().noneMatch(ReadIndexReply.class::isInstance));
-        assertTrue(ready().size() <= 1); // at most the read whose request the follower repeated
+        assertTrue(ready().size() <= 1); // Only the read whose request the follower repeated may be ready.
     }
 
     @Test

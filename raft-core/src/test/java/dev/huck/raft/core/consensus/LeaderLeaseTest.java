@@ -56,7 +56,7 @@ class LeaderLeaseTest {
     @Test
     void leaseIsVoidDuringALeadershipTransferEvenBeforeTimeoutNowIsSent() {
         assertTrue(hasLease());
-        cluster.cutOff.add(leader.id); // so that the transferee can't catch up at once
+        cluster.cutOff.add(leader.id); // Cutting off the leader keeps the transferee from catching up at once.
         cluster.propose(leader, "a");
         leader.step(new RaftEvent.TransferLeadership());
         assertTrue(cluster.network.stream().noneMatch(TimeoutNow.class::isInstance));
@@ -88,7 +88,7 @@ class LeaderLeaseTest {
     @Test
     void leaseIsVoidAfterAPauseUntilALaterHeartbeatIsConfirmed() {
         assertTrue(hasLease());
-        cluster.now += 310 * MILLIS; // shorter than a lease, but long enough to count as a process pause
+        cluster.now += 310 * MILLIS; // This jump is shorter than a lease, but long enough to count as a process pause.
         leader.step(new RaftEvent.Propose(99, java.util.List.of(dev.huck.raft.api.Command.of("a")), cluster.now, 1));
         assertFalse(hasLease());
         cluster.deliverAll();
@@ -127,7 +127,7 @@ class LeaderLeaseTest {
         while (removed.runningRaft().configuration().isVoter(removed.id)) {
             two.deliver(two.network.removeFirst());
         }
-        left.slowDisk = true; // so that the node answers heartbeats, but the removal does not commit
+        left.slowDisk = true; // With a slow disk, the node answers heartbeats, but the removal does not commit.
         two.run(300);
         assertEquals(Role.LEADER, removed.runningRaft().role());
         assertFalse(two.now < removed.runningRaft().leaseUntil());

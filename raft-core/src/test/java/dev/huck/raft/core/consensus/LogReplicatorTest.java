@@ -262,7 +262,7 @@ class LogReplicatorTest {
         for (int i = 0; i < 60; i++) {
             cluster.run(100);
             firstRound = i == 0 ? inTransit.getLast().round() : firstRound;
-            int late = Math.min(i / 3, 12); // the delay, in hundreds of milliseconds
+            int late = Math.min(i / 3, 12); // The delay is in hundreds of milliseconds.
             while (!inTransit.isEmpty() && inTransit.getFirst().round() <= firstRound + i - late) {
                 leader.step(new RaftEvent.MessageReceived(inTransit.removeFirst()));
             }
@@ -417,7 +417,7 @@ class LogReplicatorTest {
         ScriptedNode leader = cluster.elect();
         long lagging = leader.id == 1 ? 2 : 1;
         cluster.cutOff.add(lagging);
-        cluster.run(2000); // until the leader counts the node as unresponsive
+        cluster.run(2000); // Run until the leader counts the node as unresponsive.
         for (int i = 0; i < 2000; i++) {
             cluster.propose(leader, "x" + i);
             cluster.deliverAll();

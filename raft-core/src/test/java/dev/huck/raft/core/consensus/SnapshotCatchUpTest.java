@@ -29,7 +29,7 @@ class SnapshotCatchUpTest {
         leader = cluster.elect();
         behind = cluster.host(leader.id == 1 ? 2 : 1);
         cluster.cutOff.add(behind.id);
-        cluster.run(2000); // until the leader counts the node as unresponsive
+        cluster.run(2000); // Run until the leader counts the node as unresponsive.
         saveSnapshot();
         sent = saveSnapshot();
         assertTrue(leader.runningRaft().base().index() > 1);
@@ -117,7 +117,7 @@ class SnapshotCatchUpTest {
         beginTransfer();
         int answers = reads().size();
         for (int i = 0; i < 1300; i++) {
-            cluster.run(100); // sooner than the leader would restart the transfer
+            cluster.run(100); // The peer responds before the leader would restart the transfer.
             behind.step(new RaftEvent.SnapshotChunkStored(
                     sent,
                     i % 2 == 0 ? 3 : 0,
@@ -172,7 +172,7 @@ class SnapshotCatchUpTest {
         long base = behind.runningRaft().base().index();
         assertEquals(sent.index(), base);
         behind.step(new RaftEvent.StateMachineRebuilt(
-                0, 0)); // a rebuild that began before the state machine was asked to restore the snapshot
+                0, 0)); // This rebuild began before the state machine was asked to restore the snapshot.
         behind.step(new RaftEvent.StateMachineRebuilt(base, base));
         cluster.run(1000);
         assertEquals(leader.runningRaft().last().index(), behind.runningRaft().appliedIndex());

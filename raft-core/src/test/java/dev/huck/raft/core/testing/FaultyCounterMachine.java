@@ -54,7 +54,7 @@ public final class FaultyCounterMachine implements Machine {
             case "random" -> applier.write(context -> context.random().nextLong(), Reply::integer);
             case "when" -> applier.read(context -> context.index() + " @" + context.nanos(), Reply::text);
             case "large" -> applier.read(context -> new byte[1 << 20], Reply::bulk);
-            case "swap" -> // a write with a long reply
+            case "swap" -> // This command is a write with a long reply.
                 applier.write(
                         context -> {
                             count++;

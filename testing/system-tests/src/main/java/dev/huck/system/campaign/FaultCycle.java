@@ -81,7 +81,8 @@ public final class FaultCycle {
 
     private void injectAndRecover() throws Exception {
         awaitWrite(System.nanoTime());
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_FAULT_DELAY_MILLIS)); // randomizes the time of the fault
+        // The sleep randomizes the time of the fault.
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_FAULT_DELAY_MILLIS));
         if (expectsNoReads) {
             keys.setReadsOnly(true);
             awaitReadByEveryClient(); // Now no write is in progress.

@@ -33,7 +33,8 @@ final class NamespaceNetwork implements PartitionableNetwork {
     private final String bridge = "hukb" + pid;
     private final String net;
     private final Map<String, String> namespaces = new TreeMap<>(); // by host address
-    private final Map<String, Set<String>> cuts = new TreeMap<>(); // sender to unreachable hosts
+    // This maps each sender to the hosts that it cannot reach.
+    private final Map<String, Set<String>> cuts = new TreeMap<>();
     private int createdNamespaces;
 
     private NamespaceNetwork(String net) {

@@ -59,7 +59,7 @@ class ClusterBootstrapIT {
                 }
                 for (NodeProcess node : cluster.nodes()) {
                     node.launch();
-                    Thread.sleep(random.nextInt(MAX_START_DELAY_MILLIS)); // randomizes the start times
+                    Thread.sleep(random.nextInt(MAX_START_DELAY_MILLIS)); // The sleep randomizes the start times.
                 }
                 cluster.awaitVoters(3);
                 cluster.prepare(options).start();

@@ -67,7 +67,7 @@ class CommandForwardingIT {
                 awaitAnswered(300);
                 NodeProcess leader = cluster.awaitLeader();
                 leader.kill();
-                awaitAnswered(300); // answered by the surviving nodes
+                awaitAnswered(300); // The surviving nodes answer these commands.
                 leader.start();
             }
             stopped.set(true);

@@ -67,7 +67,7 @@ class FailoverIT {
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::alive)) {
                 for (int cycle = 1; cycle <= CYCLES; cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // randomizes the time of the kill
+                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // The sleep randomizes the time of the kill.
                     NodeProcess leader = cluster.awaitLeader();
                     leader.markStderr("killed in cycle " + cycle);
                     long killed = System.nanoTime();
@@ -107,7 +107,7 @@ class FailoverIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"medium", "low"}) // the campaigns cover "high"
+    @ValueSource(strings = {"medium", "low"}) // The fault campaigns cover durability "high".
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
     @Tag("ci")
     void killingAllThreeNodesAtOnceLosesNoAcknowledgedWrite(String durability) throws Exception {
@@ -119,7 +119,7 @@ class FailoverIT {
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes)) {
                 for (int cycle = 1; cycle <= Math.max(1, CYCLES / 3); cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // randomizes the time of the kill
+                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // The sleep randomizes the time of the kill.
                     List<NodeProcess> order = new ArrayList<>(cluster.nodes());
                     Collections.shuffle(order, random); // a node that dies last may still acknowledge writes
                     long killed = System.nanoTime();

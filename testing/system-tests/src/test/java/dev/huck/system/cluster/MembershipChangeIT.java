@@ -80,7 +80,8 @@ class MembershipChangeIT {
                 assertEquals(0, fourth.terminate(), fourth.stderr());
                 fourth.start();
             }
-            KeyAssertions.assertSameDataOnAllNodes(cluster); // including the data installed by snapshot
+            // The comparison includes the data that was installed from a snapshot.
+            KeyAssertions.assertSameDataOnAllNodes(cluster);
         }
     }
 
@@ -157,7 +158,7 @@ class MembershipChangeIT {
                     "the learner among the members",
                     () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6
                             ? learner
-                            : null); // three pairs of address and role
+                            : null); // The reply has three pairs of address and role.
             NodeProcess transferee =
                     cluster.others(leader).get(cluster.others(leader).get(0) == learner ? 1 : 0);
             assertEquals(new RespTestClient.ErrorReply("TRY " + leader.address()), transferee.ask("RAFT", "TRANSFER"));

@@ -109,7 +109,7 @@ class AccidentalBootstrapTest {
     @Test
     void writeBetweenInvitationAndShutdownSurvivesRestart() throws Exception {
         try (Node node = open(options("own"))) {
-            Files.createFile(folder.resolve("own/node.unused")); // the marker file that an invitation creates
+            Files.createFile(folder.resolve("own/node.unused")); // An invitation would create this marker file.
             assertEquals(1, ticket(node));
         }
         try (Node node = open(options("own"))) {

@@ -133,7 +133,7 @@ class BackupRestoreTest {
         backUp(backup);
         Options first = options("first").restore(backup).build();
         withNode(first, client -> assertEquals(last + 1, ask(client, "ticket").asLong()));
-        try (Node again = Node.open(first, TicketCounterMachine::machine)) { // restarted with the same options
+        try (Node again = Node.open(first, TicketCounterMachine::machine)) { // Restart the node with the same options.
             assertTrue(again.awaitLeader(Duration.ofSeconds(30)).isPresent());
             // The second node joins as a learner: a second voter that starts slowly could make the first node step
             // down.

@@ -408,7 +408,7 @@ class LauncherScriptTest {
                 List.of(
                         "env",
                         "JAVA_HOME=" + home,
-                        "HUCK_JOIN=127.0.0.1:1", // must not reach the JVM that creates the archive
+                        "HUCK_JOIN=127.0.0.1:1", // This variable must not reach the JVM that creates the archive.
                         "NOTIFY_SOCKET=@none",
                         root.resolve("bin/clone").toString()));
         assertEquals(0, run.code, run.err);

@@ -101,7 +101,7 @@ class ClientOverloadIT {
                 for (int i = 1; i < clients.size(); i++) {
                     clients.get(i).write(rest[i]);
                 }
-                Thread.sleep(5); // lets the node read the data
+                Thread.sleep(5); // The sleep lets the node read the data.
             }
             long all = inFlightBytes();
             assertTrue(all > budget / 2 && all <= budget + budget / 8, all + " bytes for all");

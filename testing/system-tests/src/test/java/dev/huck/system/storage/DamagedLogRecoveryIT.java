@@ -59,7 +59,8 @@ class DamagedLogRecoveryIT {
                     .orElseThrow();
             if (leavesFile) {
                 try (RandomAccessFile file = new RandomAccessFile(last.toFile(), "rw")) {
-                    file.setLength(8192); // keeps LMDB's two meta pages, but none of the pages that they point to
+                    // Truncating keeps LMDB's two meta pages, but none of the pages that they point to.
+                    file.setLength(8192);
                 }
             } else {
                 Files.delete(last);

@@ -88,7 +88,8 @@ class DiskFullIT {
     private static void assertOneClearLine(NodeProcess node) throws IOException {
         String complained = node.stderr();
         List<String> lines = node.stderrLines();
-        assertEquals(2, lines.size(), complained); // one log line and the process's exit message
+        // Stderr must hold two lines: one log line and the process's exit message.
+        assertEquals(2, lines.size(), complained);
         assertTrue(lines.get(0).contains("this node stops: "), complained);
         assertTrue(lines.get(1).matches("clone: stopped: .*disk full: .*/disk/data/.* failed: .*"), complained);
     }

@@ -109,7 +109,7 @@ public final class RespConnection implements ClientConnection {
         } else if (!replies.isEmpty()) {
             replies.errors(whenErrorIsSent);
             socket.outbox().add(replies.length(), replyBytes);
-            replies.clear(); // in case the outbox dropped the replies
+            replies.clear(); // Clear the replies here in case the outbox dropped them.
             socket.outbox().send();
         }
     }

@@ -150,7 +150,8 @@ public final class ClientOutputBuffer {
 
     /** Passes the added bytes to Netty. Call only on the event loop. */
     void drain() {
-        draining.set(false); // before taking the buffer, so that later additions schedule their own drain
+        // Reset the flag before taking the buffer, so that later additions schedule their own drain.
+        draining.set(false);
         ByteBuf waiting = added.getAndSet(null);
         if (waiting != null) {
             socket.markActive();

@@ -195,7 +195,7 @@ public final class PeerLink {
     }
 
     private void drain() {
-        draining.set(false); // before polling, so that later frames schedule their own drain
+        draining.set(false); // Reset the flag before polling the queue, so that later frames schedule their own drain.
         if (channel != null) {
             write(channel);
         } else if (closed || (connector == null && System.nanoTime() - retryAt < 0)) {

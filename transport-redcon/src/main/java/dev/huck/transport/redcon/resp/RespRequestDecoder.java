@@ -255,7 +255,7 @@ public final class RespRequestDecoder {
             }
             bounds[filled++] = position;
             bounds[filled++] = position + bulk;
-            advance(position + bulk + 2); // like Redis, does not check the line end
+            advance(position + bulk + 2); // Like Redis, the decoder skips the line end without checking it.
             bulk = -1;
             missing--;
         }

@@ -132,7 +132,8 @@ final class NonRespConnection implements ByteConnection {
             opened = client;
         }
         if (opened != null) {
-            opened.close(); // outside the lock, because closing completes futures that the service waits for
+            // Close the client outside the lock, because closing completes futures that the service waits for.
+            opened.close();
         }
     }
 }

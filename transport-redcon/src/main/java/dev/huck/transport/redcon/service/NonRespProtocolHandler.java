@@ -121,7 +121,7 @@ public final class NonRespProtocolHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void writable() {
-        if (connection.isWritable()) { // false if the connection was closed meanwhile
+        if (connection.isWritable()) { // The connection is not writable if it was closed meanwhile.
             callService(service::writable);
         }
     }
@@ -148,7 +148,7 @@ public final class NonRespProtocolHandler extends ChannelInboundHandlerAdapter {
         deferredInput.forEach(ByteBuf::release);
         deferredInput.clear();
         callService(service::closed);
-        connection.closed(); // last, so that the service can still send a final command
+        connection.closed(); // This call comes last, so that the service can still send a final command.
     }
 
     @Override

@@ -164,14 +164,15 @@ class PeerLinkTest {
     @Test
     void outageIsLoggedOnceHoweverLongItLasts() throws Exception {
         try (Socket deaf = new Socket()) {
-            deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // reserves the port without listening on it
+            deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // Binding reserves the port without listening on it.
             String nobody = "127.0.0.1:" + deaf.getLocalPort();
             sender.transport.send(nobody, Lane.CONTROL, bytes("x"));
             await().until(() -> logged(Level.WARN) > 0);
             long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(700);
             while (System.nanoTime() < end) {
                 sender.transport.send(nobody, Lane.CONTROL, bytes("x"));
-                Thread.sleep(5); // paces the frames like heartbeats, so that several connection attempts occur
+                // The sleep paces the frames like heartbeats, so that several connection attempts occur.
+                Thread.sleep(5);
             }
             assertEquals(List.of(Level.WARN), levels());
             assertTrue(logged.list.get(0).getFormattedMessage().startsWith("can't reach peer " + nobody + ": "));
@@ -223,7 +224,7 @@ class PeerLinkTest {
                 });
                 assertTrue(logged.list.get(0).getFormattedMessage().contains("acknowledges nothing"));
                 accepted.setSoTimeout(30_000);
-                accepted.getInputStream().readAllBytes(); // returns because the link was closed
+                accepted.getInputStream().readAllBytes(); // This read returns because the link was closed.
             }
         } finally {
             resolver.close();

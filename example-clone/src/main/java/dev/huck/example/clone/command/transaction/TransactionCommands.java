@@ -187,7 +187,7 @@ public final class TransactionCommands {
                         : CommandException.unknown(command);
             }
             if (!spec.arity().accepts(command.count())) {
-                spec.accept(command); // throws the error for a wrong number of arguments
+                spec.accept(command); // This call throws the error for a wrong number of arguments.
             }
         } catch (CommandException e) {
             transaction.fail(caller);

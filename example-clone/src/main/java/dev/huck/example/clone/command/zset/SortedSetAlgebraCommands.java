@@ -130,7 +130,8 @@ public final class SortedSetAlgebraCommands {
         for (int i = keys.first(); i < keys.end(); i++) {
             StoredValue value = database.find(context, command.bytes(i));
             if (value != null && value.kind() != StoredValue.DataType.SET) {
-                value.content(StoredValue.DataType.ZSET); // throws WRONGTYPE unless the value is a sorted set
+                // This call throws WRONGTYPE unless the value is a sorted set.
+                value.content(StoredValue.DataType.ZSET);
             }
             values.add(value);
         }

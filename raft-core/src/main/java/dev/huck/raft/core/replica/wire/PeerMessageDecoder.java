@@ -69,7 +69,7 @@ final class PeerMessageDecoder {
     static final byte STATUS_REPLY = 17;
     static final byte READ_INDEX_REQUEST = 18;
     static final byte READ_INDEX_REPLY = 19;
-    static final byte OUTDATED = 25; // the codes in between belong to ForwardingCodec
+    static final byte OUTDATED = 25; // The codes between READ_INDEX_REPLY and OUTDATED belong to ForwardingCodec.
     static final byte DIGEST_REPORT = 30;
     static final byte DIGEST_REQUEST = 31;
     static final byte DIGEST_REPLY = 32;

@@ -29,7 +29,8 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
     }
 
     /** Whether this is the same instance as another table. Each change creates a new instance. */
-    @SuppressWarnings("ReferenceEquality") // called for each command; returning false for equal tables is harmless
+    // This runs for each command, and returning false for equal tables is harmless.
+    @SuppressWarnings("ReferenceEquality")
     public boolean isSame(AclUserTable other) {
         return this == other;
     }

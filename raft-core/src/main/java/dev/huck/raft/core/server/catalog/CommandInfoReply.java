@@ -52,7 +52,7 @@ public final class CommandInfoReply {
         reply.integer(spec.lastKey());
         reply.integer(spec.keyStep());
         writeSortedSet(spec.allCategories(), reply);
-        reply.array(0); // command tips for cluster clients: none
+        reply.array(0); // The command has no tips for cluster clients.
         reply.array(spec.keySpecs().size());
         spec.keySpecs().forEach(keys -> writeKeySpec(keys, reply));
         write(all.subcommands(spec), all, reply);

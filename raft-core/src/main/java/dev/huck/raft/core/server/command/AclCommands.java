@@ -234,7 +234,7 @@ final class AclCommands {
             throw new CommandException("ERR Command '" + command.string(2) + "' not found");
         }
         if (!spec.arity().accepts(asked.count())) {
-            spec.accept(asked); // throws the error for a wrong number of arguments
+            spec.accept(asked); // This call throws the error for a wrong number of arguments.
         }
         AclDenial denial = user.check(spec, asked);
         if (denial == null) {

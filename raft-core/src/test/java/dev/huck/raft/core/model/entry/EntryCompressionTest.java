@@ -46,7 +46,7 @@ final class EntryCompressionTest {
     void damagedCompressedEntryIsRejectedOrDecodesUnchanged() {
         byte[] plain = LogEntryCodec.commands(5, 7, List.of(Command.of("SET", "k", "v".repeat(50_000))));
         byte[] compressed = LogEntryCodec.compressed(plain);
-        int start = 22; // after the header, the count and the kind
+        int start = 22; // This offset is just after the header, the count and the kind.
         for (int at = start; at < compressed.length; at++) {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] damaged = compressed.clone();

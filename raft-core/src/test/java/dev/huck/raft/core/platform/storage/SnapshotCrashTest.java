@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class SnapshotCrashTest {
     private static final int SEEDS = 20;
-    private static final int COUNT = 9_000; // a little more than a block
+    private static final int COUNT = 9_000; // This count makes the snapshot a little larger than one block.
 
     @FunctionalInterface
     private interface SnapshotOperation {

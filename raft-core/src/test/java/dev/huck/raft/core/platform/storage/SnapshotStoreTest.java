@@ -313,7 +313,7 @@ class SnapshotStoreTest {
     @Test
     void savesAreRefusedAfterAFailedSyncWhileSettingASnapshotAside() throws IOException {
         SnapshotInfo damaged = SnapshotFixtures.save(files, 150, 3);
-        int nameSync = 1; // the operation after the rename
+        int nameSync = 1; // The name is synced by the disk operation that follows the rename.
         disk.failAt(nameSync);
         assertThrows(IOException.class, () -> files.discardBad(damaged));
         assertThrows(IOException.class, () -> SnapshotFixtures.save(files, 160, 3));
@@ -335,7 +335,7 @@ class SnapshotStoreTest {
     @Test
     void startupFailsIfTheSnapshotNamesCannotBeSynced() throws IOException {
         SnapshotFixtures.save(files, 150, 3);
-        int nameSync = 2; // the operation after startup has renamed the snapshot to a temporary name and back
+        int nameSync = 2; // The name is synced after startup has renamed the snapshot to a temporary name and back.
         disk.failAt(nameSync);
         assertThrows(IOException.class, () -> SnapshotStore.open(disk, SnapshotFixtures.KEPT));
     }

@@ -28,8 +28,8 @@ final class ClientHandlerQueriesTest {
     @ParameterizedTest
     @CsvSource({
         "PING, true", // a built-in command
-        "get, true", // declared in the state machine's command table
-        "inc, true", // handled by the state machine without a declaration
+        "get, true", // This command is declared in the state machine's command table.
+        "inc, true", // The state machine handles this command without declaring it.
         "needroute, true",
         "refuse, true",
         "bug, true",

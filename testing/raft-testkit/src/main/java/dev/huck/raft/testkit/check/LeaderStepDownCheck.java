@@ -81,7 +81,7 @@ public final class LeaderStepDownCheck {
      *
      * @param now nanoseconds of the same clock
      */
-    // called after every event; a core replaces its configuration object when it changes
+    // This check runs after every event. A Raft core replaces its configuration object when the configuration changes.
     @SuppressWarnings("ReferenceEquality")
     public void observe(ConsensusView core, long now) {
         if (core.role() != Role.LEADER) {

@@ -79,13 +79,13 @@ final class CrashInjectionRun {
                     currentChange = change.toString();
                     history.begin(change);
                     change.applyTo(store);
-                    disk.afterChange(); // picks up changes that the store did not report
+                    disk.afterChange(); // This call picks up disk changes that the store did not report.
                     rethrow();
                     history.end();
                 }
                 currentChange = "close";
             } catch (IOException e) {
-                rethrow(); // a recorded problem is the real cause
+                rethrow(); // If a problem was recorded, it is the real cause of this exception.
                 throw e;
             }
             rethrow();

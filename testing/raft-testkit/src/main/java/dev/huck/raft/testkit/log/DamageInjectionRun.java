@@ -69,7 +69,7 @@ final class DamageInjectionRun {
         Files.write(damaged.resolve(original.relativize(record.file())), after);
         try {
             assertTimeoutPreemptively(HANG_TIMEOUT, this::checkDamagedCopy);
-        } catch (Throwable e) { // may be a checked exception that is not declared
+        } catch (Throwable e) { // The failure may be an undeclared checked exception.
             throw new AssertionError(damage + " in " + record + ": " + e.getMessage(), e);
         }
         DirectoryTrees.delete(damaged);

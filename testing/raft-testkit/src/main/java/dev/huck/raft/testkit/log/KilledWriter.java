@@ -158,7 +158,7 @@ public final class KilledWriter {
         LogContents contents = LogContents.of(store);
         Random random = new Random(Long.parseLong(arguments[3]));
         PrintStream out = System.out;
-        while (!out.checkError()) { // until the process is killed or the test has ended
+        while (!out.checkError()) { // Write until this process is killed or the test has ended.
             LogChange change = LogChange.random(random, contents, LogChange.ChangeSize.ANY);
             change.applyTo(store);
             change.applyTo(contents);

@@ -482,7 +482,7 @@ public abstract class TransportContract {
     public void whoTakesAConnectionOverSeesWhetherItsClientReads() throws IOException {
         takeOver("isWritable", (station, echo, socket) -> {
             assertTrue(echo.connection.isWritable());
-            int length = 32 * MIB; // more than the operating system buffers for a client
+            int length = 32 * MIB; // This is more data than the operating system buffers for a client.
             echo.connection.write(ByteBuffer.allocate(length));
             assertFalse(echo.connection.isWritable());
             assertFalse(happensSoon(() -> echo.writable.get() > 0), "nothing was read yet");

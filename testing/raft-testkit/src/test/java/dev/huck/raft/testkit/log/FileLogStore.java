@@ -38,7 +38,7 @@ final class FileLogStore implements LogStore {
 
     private RandomAccessFile file;
     private long generation;
-    private long end; // the end offset of the written records
+    private long end; // This is the offset at which the written records end.
     private long lastWritten;
     private boolean synced;
     private boolean

@@ -251,7 +251,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
      *
      * @param mayHaveChangedCore whether the event may have changed the consensus core
      */
-    // called after every event; a core replaces its configuration object when it changes
+    // This check runs after every event. A Raft core replaces its configuration object when the configuration changes.
     @SuppressWarnings("ReferenceEquality")
     void afterEvent(SimProcess process, boolean mayHaveChangedCore) {
         ConsensusView running = process.core();
