@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.ratis.util.ExitUtils;
 
 /** The engine {@code ratis}: Apache Ratis replicates the log, and Huck serves the clients. */
 public final class RatisEngine implements Engine {
@@ -21,8 +20,6 @@ public final class RatisEngine implements Engine {
 
     static {
         THIRD_PARTY_LOGGER.setLevel(Level.WARNING);
-        // Otherwise Ratis would exit the whole process if its port is in use.
-        ExitUtils.disableSystemExit();
     }
 
     /** Public so that {@link java.util.ServiceLoader} can create the engine. */

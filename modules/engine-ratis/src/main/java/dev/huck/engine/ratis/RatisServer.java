@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,14 @@ final class RatisServer implements AutoCloseable {
     private static final int NON_MEMBER_ATTEMPTS = 5;
     /** A placeholder peer id for a node of which only the address is known. */
     private static final RaftPeerId ANY_PEER_ID = RaftPeerId.valueOf("any");
+
+    static {
+        // Ratis would exit the whole process if its port is in use. The first use of ExitUtils also replaces the
+        // application's handler for uncaught exceptions, so that handler is put back.
+        Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+        ExitUtils.disableSystemExit();
+        Thread.setDefaultUncaughtExceptionHandler(handler);
+    }
 
     private final RaftPeerId self;
     private final RaftProperties properties;
@@ -232,7 +242,6 @@ final class RatisServer implements AutoCloseable {
      *
      * @param number the call id; retries with the same leader reuse it, so that the leader appends the entry only once
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
     CompletableFuture<RaftClientReply> write(long number, RatisProposalEnvelope entry) {
         Division division = division().orElse(null);
         RaftPeerId leader = leader();
@@ -250,25 +259,34 @@ final class RatisServer implements AutoCloseable {
             if (failure != null) {
                 peerRpc.handleException(leader, failure, true);
             } else {
-                read(); // Without this read, this node would learn only from the next heartbeat that the entry is
-                // committed.
+                promptCommitNotice(division);
             }
         });
     }
 
     /**
-     * Requests the leader's commit index (ReadIndex). The reply arrives once this node has passed all entries up to
-     * that index to the state machine.
+     * Commits a no-op entry, and returns its index in Huck's numbering. Every entry that was committed before this call
+     * has a lower index.
      */
-    CompletableFuture<RaftClientReply> read() {
-        Division division = division().orElse(null);
-        return division == null
-                ? CompletableFuture.failedFuture(new IOException("no leader is known"))
-                : submit(
-                        division,
-                        request(division, self, callIds.incrementAndGet(), RaftClientRequest.readRequestType())
-                                .setMessage(Message.valueOf("read"))
-                                .build());
+    CompletableFuture<Long> commitNoOp() {
+        // An envelope of term 0 is valid in no term, and so belongs to no proposal.
+        return write(callIds.incrementAndGet(), new RatisProposalEnvelope(0, 0, 0, LogEntryCodec.noop(0)))
+                .thenCompose(reply -> reply.isSuccess()
+                        ? CompletableFuture.completedFuture(reply.getLogIndex() + 1)
+                        : CompletableFuture.failedFuture(new IOException("not committed", reply.getException())));
+    }
+
+    /**
+     * Sends a Ratis read, which makes the leader send its commit index now instead of with the next heartbeat. The
+     * reply is ignored: it does not prove that the leader still leads.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
+    private void promptCommitNotice(Division division) {
+        submit(
+                division,
+                request(division, self, callIds.incrementAndGet(), RaftClientRequest.readRequestType())
+                        .setMessage(Message.valueOf("read"))
+                        .build());
     }
 
     private RaftClientRequest.Builder request(

@@ -40,7 +40,7 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, RatisMemberId.ratisPort(at.port()));
         configureTiming(options, properties);
         configureSizes(options, properties);
-        // Without this option, a deposed leader could answer reads with stale data.
+        // Only with this option does a follower's read make the leader send its commit index.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, of(options.requestTimeout()));
         // A proposal is retried until the request timeout, and the retry cache must recognise it for that long.

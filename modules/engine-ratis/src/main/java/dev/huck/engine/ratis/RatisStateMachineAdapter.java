@@ -48,8 +48,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private final SnapshotStore files;
     private final LogListener events;
     private @Nullable ReplicatedMachine machine;
-    /** The last entry that was passed to the state machine. Written under the lock, read without it. */
-    private volatile LogPosition lastDelivered = LogPosition.START;
+    /** The last entry that was passed to the state machine. Guarded by the lock. */
+    private LogPosition lastDelivered = LogPosition.START;
 
     private long applied;
     /** The index of the last snapshot that was reported to Ratis. Used only by Ratis's apply thread. */
@@ -96,7 +96,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     /** Sets the state machine that receives committed entries. Called before Ratis starts. */
-    void setMachine(ReplicatedMachine to) {
+    synchronized void setMachine(ReplicatedMachine to) {
         machine = to;
         SnapshotStore.SnapshotInfo newest = files.newest();
         lastDelivered = newest == null ? LogPosition.START : newest.position();
@@ -208,11 +208,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         }
     }
 
-    /** Answers a read request with the index and term of the last entry that was passed to the state machine. */
+    /** Answers a Ratis read, which is sent only for its side effect. Clients' reads never get here. */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        LogPosition last = lastDelivered;
-        return CompletableFuture.completedFuture(Message.valueOf(last.index() + " " + last.term()));
+        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /**

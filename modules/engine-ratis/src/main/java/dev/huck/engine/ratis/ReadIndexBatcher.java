@@ -7,11 +7,11 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.ratis.protocol.Message;
 
 /**
- * Confirms with the leader that this node is up to date, with one ReadIndex request for all reads that have arrived
- * since the previous request. Runs only on the event-loop thread.
+ * Finds the index that reads must wait for, by committing one no-op entry for all reads that have arrived since the
+ * previous entry was proposed. Ratis's own read index is not used, because a leader of Ratis 3.3.0 asks a majority only
+ * once for each commit index. Runs only on the event-loop thread.
  */
 final class ReadIndexBatcher {
     private static final long RETRY_NANOS = 20_000_000L;
@@ -63,7 +63,7 @@ final class ReadIndexBatcher {
         return waiting.isEmpty() && !inFlight;
     }
 
-    /** Sends a ReadIndex request, unless one is in flight. */
+    /** Proposes the no-op entry of the next round, unless one is in flight. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles the result.
     void send() {
         if (inFlight || (waiting.isEmpty() && !refreshWanted)) {
@@ -76,13 +76,12 @@ final class ReadIndexBatcher {
         waiting = new ArrayList<>();
         boolean refresh = refreshWanted;
         refreshWanted = false;
-        ratis.read()
-                .whenComplete((reply, failure) -> eventLoop.accept(() -> {
+        ratis.commitNoOp()
+                .whenComplete((index, failure) -> eventLoop.accept(() -> {
                     if (number != round || !inFlight) {
                         return; // This round has timed out, and its reads were queued again.
                     }
-                    long index = failure == null && reply.isSuccess() ? confirmedIndex(reply.getMessage()) : 0;
-                    if (index > 0) {
+                    if (failure == null) {
                         inFlight = false;
                         machine.readReady(
                                 asked.stream().map(QueuedRead::request).toList(), index, 0);
@@ -94,16 +93,6 @@ final class ReadIndexBatcher {
                     }
                 }));
         thread.schedule(roundTimeoutNanos, () -> eventLoop.accept(() -> retryRound(number, asked)));
-    }
-
-    /**
-     * Returns the index that reads must wait for, or 0 if this node has no entry of the current term yet. In Ratis
-     * 3.3.0 a leader that is the only voter answers before it knows which entries earlier terms committed, so its index
-     * may be too low.
-     */
-    private long confirmedIndex(Message last) {
-        String[] position = last.getContent().toStringUtf8().split(" ");
-        return Long.parseLong(position[1]) == ratis.term() ? Long.parseLong(position[0]) : 0;
     }
 
     private void retryRound(long number, List<QueuedRead> asked) {

@@ -11,7 +11,7 @@ import java.io.DataInput;
 import java.time.Duration;
 import java.util.List;
 
-/** A test server whose {@code TAKE} command blocks until {@code PUT} has added an item. */
+/** A test server whose {@code TAKE} command blocks until {@code PUT} has added an item. {@code PEEK} is a read. */
 public final class BlockingTakeServer implements Machine {
     private static final byte[] TOPIC = {1};
 
@@ -23,7 +23,11 @@ public final class BlockingTakeServer implements Machine {
 
     @Override
     public void command(Applier applier, Command command) {
-        applier.writeOrWait(this::write, command);
+        if (command.name().equals("peek")) {
+            applier.read((context, read, reply) -> reply.integer(itemCount), command);
+        } else {
+            applier.writeOrWait(this::write, command);
+        }
     }
 
     private void write(WriteContext context, Command command, Reply reply) {

@@ -187,6 +187,26 @@ class RatisClusterIT {
     }
 
     @Test
+    void leaderAnswersNoReadWhileItsFollowersArePaused() throws Exception {
+        program = BlockingTakeServer.class.getName();
+        timeouts = LONG_ELECTION_TIMEOUTS;
+        requestTimeout = "2s";
+        startThree();
+        int leader = leader(0);
+        String count = await(leader, "PEEK", reply -> reply.startsWith(":"));
+        List<NodeProcess> followers = List.of(nodes.get((leader + 1) % 3), nodes.get((leader + 2) % 3));
+        for (NodeProcess follower : followers) {
+            follower.pause();
+        }
+        String unconfirmed = sendCommand(leader, "PEEK");
+        for (NodeProcess follower : followers) {
+            follower.resume();
+        }
+        assertTrue(unconfirmed.startsWith("-CLUSTERDOWN "), unconfirmed);
+        assertEquals(count, await(leader, "PEEK", reply -> reply.startsWith(":")));
+    }
+
+    @Test
     void removedMemberIsAddedAgainAndCatchesUpFromASnapshot() throws Exception {
         startThree();
         int leader = leader(0);
