@@ -25,6 +25,7 @@ interface ChronicleDiskOperations {
      */
     default void forceUninterruptibly(Path path, RandomAccessFile file) throws IOException {
         file.getFD().sync();
+        LogDirectory.flushDriveCache(path);
     }
 
     /** Syncs a directory, so that its file names survive a power failure. */

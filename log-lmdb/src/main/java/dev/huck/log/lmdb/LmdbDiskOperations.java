@@ -20,7 +20,9 @@ interface LmdbDiskOperations {
 
     /** Runs an action that ends in a commit to LMDB's file. */
     default <T> T commit(Path file, Supplier<T> work) throws IOException {
-        return work.get();
+        T result = work.get();
+        LogDirectory.flushDriveCache(file); // LMDB 0.9 syncs with a plain fsync on macOS.
+        return result;
     }
 
     /** An action that syncs a file. */
@@ -31,6 +33,7 @@ interface LmdbDiskOperations {
     /** Syncs a file by running the given action. */
     default void sync(Path file, SyncAction sync) throws IOException {
         sync.run();
+        LogDirectory.flushDriveCache(file);
     }
 
     /** Syncs a directory, so that its file names survive a power failure. */

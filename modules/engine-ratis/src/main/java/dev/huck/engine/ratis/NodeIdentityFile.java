@@ -1,14 +1,12 @@
 package dev.huck.engine.ratis;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogDirectory;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,9 +150,8 @@ final class NodeIdentityFile {
         String text = RatisEngine.NAME + "\n" + name + "\n" + (cluster == null ? "-" : cluster) + "\n"
                 + origin.name().toLowerCase(Locale.ROOT) + "\n";
         Files.writeString(next, text, CREATE, TRUNCATE_EXISTING, SYNC);
+        LogDirectory.flushDriveCache(next);
         Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel folder = FileChannel.open(directory, READ)) {
-            folder.force(true);
-        }
+        LogDirectory.sync(directory);
     }
 }

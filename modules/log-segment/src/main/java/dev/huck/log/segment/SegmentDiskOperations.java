@@ -18,11 +18,15 @@ interface SegmentDiskOperations {
      */
     default void write(Path path, RandomAccessFile file, byte[] bytes, int length, boolean synced) throws IOException {
         file.write(bytes, 0, length);
+        if (synced) {
+            LogDirectory.flushDriveCache(path);
+        }
     }
 
     /** Makes a file's content and length survive a power failure. Not affected by interrupts. */
     default void sync(Path path, RandomAccessFile file) throws IOException {
         file.getFD().sync();
+        LogDirectory.flushDriveCache(path);
     }
 
     /** Syncs a directory, so that its file names survive a power failure. */

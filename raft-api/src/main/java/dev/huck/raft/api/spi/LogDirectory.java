@@ -186,16 +186,38 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Syncs a directory, so that its entries survive a power failure.
+     * Syncs a directory, so that its entries survive a power failure. Does nothing on Windows, where Java can't open a
+     * directory, and the file system's journal records the entries.
      *
      * @param directory the directory
      * @throws IOException if syncing fails; never retry
      */
     public static void sync(Path directory) throws IOException {
-        sync(directory, channel -> channel.force(true));
+        if (!runsOn("Windows")) {
+            sync(directory, channel -> channel.force(true));
+        }
     }
 
-    /** Syncs a directory with the given operation, which tests replace. */
+    /**
+     * Completes a sync that did not use {@link FileChannel#force}. On macOS, {@link java.io.FileDescriptor#sync},
+     * synchronous writes, {@link java.nio.MappedByteBuffer#force} and a native library's {@code fsync} leave the data
+     * in the drive's volatile cache; only {@code FileChannel.force} empties that cache, with {@code F_FULLFSYNC}. Does
+     * nothing on other systems, whose syncs include the drive's cache.
+     *
+     * @param file the file that was synced. It is opened and closed, so this process must hold no lock on it
+     * @throws IOException if flushing fails; never retry
+     */
+    public static void flushDriveCache(Path file) throws IOException {
+        if (runsOn("Mac")) {
+            sync(file, channel -> channel.force(true));
+        }
+    }
+
+    private static boolean runsOn(String system) {
+        return System.getProperty("os.name", "").startsWith(system);
+    }
+
+    /** Syncs a directory or a file with the given operation, which tests replace. */
     static void sync(Path directory, ChannelSyncer force) throws IOException {
         boolean interrupted = Thread.interrupted();
         FileChannel channel = open(directory);

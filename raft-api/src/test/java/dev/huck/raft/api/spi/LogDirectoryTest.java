@@ -35,6 +35,19 @@ class LogDirectoryTest {
         Files.writeString(folder.resolve("note"), "");
     }
 
+    /** Opening the missing directory would fail, as opening any directory does on Windows. */
+    @Test
+    void directoryIsNotOpenedOnWindows() throws IOException {
+        Path missing = folder.resolve("missing");
+        assertThrows(NoSuchFileException.class, () -> LogDirectory.sync(missing));
+        String system = System.setProperty("os.name", "Windows 11");
+        try {
+            LogDirectory.sync(missing);
+        } finally {
+            System.setProperty("os.name", system);
+        }
+    }
+
     @Test
     void eachDirectoryIsSyncedBeforeItsChildIsCreated() throws IOException {
         LogDirectory.make(folder.resolve("a/b/c"), synced::add);

@@ -80,9 +80,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             if (Files.exists(directory)) {
                 checkUsable(directory.toAbsolutePath());
             }
-            Path real = IS_WINDOWS
-                    ? Files.createDirectories(directory).toRealPath()
-                    : LogDirectory.make(directory, ownerOnly(directory, "rwx------"));
+            Path real = LogDirectory.make(directory, ownerOnly(directory, "rwx------"));
             checkBelongsToNode(real);
             for (String name : NODE_FILES) {
                 checkUsable(real.resolve(name));
