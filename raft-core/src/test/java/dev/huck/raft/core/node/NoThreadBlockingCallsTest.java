@@ -24,10 +24,11 @@ class NoThreadBlockingCallsTest {
                     + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
     /**
      * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing a
-     * large file or retrying a bad sector; and the code that runs on the thread that closes a node.
+     * large file or retrying a bad sector; the code that runs on the thread that closes a node; and the thread that
+     * only lends its stack to the state machine thread.
      */
     private static final Set<String> EXEMPT_FILES =
-            Set.of("JvmEventThread.java", "FileSystemDisk.java", "FileReads.java", "AbstractNode.java");
+            Set.of("JvmEventThread.java", "FileSystemDisk.java", "FileReads.java", "AbstractNode.java", "LargeStackThread.java");
 
     @Test
     void engineSourcesContainNoBlockingCalls() throws IOException {

@@ -60,6 +60,12 @@ public final class ApplicationErrors {
         return "ERR internal error at index " + index + " (see the log of the node)";
     }
 
+    /** Returns the error reply for a write that has thrown an {@link Error}, and that all nodes skip. */
+    public static String dropped(long index) {
+        return "ERR internal error at index " + index
+                + ": the command was dropped and changed nothing (see the log of the node)";
+    }
+
     /** Whether the exception was caused by the client's command, and not by a bug in the code that ran the command. */
     private static boolean isClientError(Throwable thrown) {
         return thrown instanceof CommandException || thrown instanceof MissingArgumentException;

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.api.Client;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.server.machine.InternalClient;
@@ -11,7 +10,7 @@ public interface ConnectedClients {
     InternalClient openInternal();
 
     /** Opens an internal client whose writes are forwarded to the leader even if ordinary clients are redirected. */
-    Client openForwarding();
+    InternalClient openForwarding();
 
     /**
      * Opens a handler for the commands that a follower forwards for one of its clients.

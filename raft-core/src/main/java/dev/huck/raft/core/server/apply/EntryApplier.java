@@ -1,5 +1,8 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.core.server.divergence.FailedStepResolver;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClientRequest;
@@ -32,10 +35,15 @@ final class EntryApplier {
     private final CommandLatencyRecorder times;
     private final BlockedCommandWaker waker;
     private final StateMachineRebuilder rebuilder;
+    private final FailedStepResolver failedSteps;
+    private final ApplyStepPolicies stepPolicies;
+    private final WritesAwaitingReplay awaitingReplay;
     private final NodeMetrics metrics;
     private final ReplicatedStateListener listener;
     private final AppliedWriteContext context;
     private final StuckCommandDetector stuckCommandDetector = new StuckCommandDetector();
+    /** The number of commands of the current entry that have run. */
+    private int completedCommands;
 
     /**
      * Creates an applier that continues after the state's applied index.
@@ -43,7 +51,8 @@ final class EntryApplier {
      * @param context the context that is reused for all commands
      * @param writes runs the commands and writes their replies
      * @param waker retries blocked commands and delivers published messages
-     * @param rebuilder is notified when the state machine fails
+     * @param rebuilder is notified of applied entries
+     * @param failedSteps is notified when the state machine fails
      * @param listener is notified when the state has changed
      */
     EntryApplier(
@@ -55,6 +64,9 @@ final class EntryApplier {
             CommandLatencyRecorder times,
             BlockedCommandWaker waker,
             StateMachineRebuilder rebuilder,
+            FailedStepResolver failedSteps,
+            ApplyStepPolicies stepPolicies,
+            WritesAwaitingReplay awaitingReplay,
             NodeMetrics metrics,
             ReplicatedStateListener listener) {
         this.state = state;
@@ -64,6 +76,9 @@ final class EntryApplier {
         this.times = times;
         this.waker = waker;
         this.rebuilder = rebuilder;
+        this.failedSteps = failedSteps;
+        this.stepPolicies = stepPolicies;
+        this.awaitingReplay = awaitingReplay;
         this.metrics = metrics;
         this.listener = listener;
         this.context = context;
@@ -77,7 +92,12 @@ final class EntryApplier {
      */
     void apply(LogEntry entry, @Nullable ClientRequest @Nullable [] operations) {
         if (state.outOfServiceError() != null || entry.index() != state.index() + 1) {
-            failAsUnknown(operations, entry.index());
+            if (entry.index() > state.index() && (failedSteps.isAwaitingDecision() || !awaitingReplay.isEmpty())) {
+                awaitingReplay.keep(entry.index(), operations, 0);
+            } else {
+                awaitingReplay.failAsUnknown(entry.index(), operations);
+            }
+            failedSteps.read(entry);
             // Report the applied index again, because an outdated restart notification may have reset it in the
             // consensus core.
             if (state.outOfServiceError() == null && entry.index() <= state.index()) {
@@ -89,6 +109,9 @@ final class EntryApplier {
             // A new leader does not know which blocked clients are still connected.
             blockedClients.releaseAll(entry.index(), entry.term());
         }
+        @Nullable ClientRequest[] local = operations == null ? awaitingReplay.take(entry.index()) : operations;
+        stepPolicies.beginEntry(entry.index());
+        completedCommands = 0;
         try {
             switch (type(entry)) {
                 case LogEntryCodec.NOOP -> finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
@@ -101,15 +124,18 @@ final class EntryApplier {
                     }
                     finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
                 }
-                case LogEntryCodec.COMMANDS -> applyCommands(entry, operations);
+                case LogEntryCodec.COMMANDS -> applyCommands(entry, local);
                 default ->
                     throw new StateMachineFault(new IllegalStateException("an entry has type " + type(entry)
                             + ", written by a newer version of Huck; update this node"));
             }
         } catch (StateMachineFault e) {
             context.abandon();
-            rebuilder.failed(e.thrown(), entry.index());
-            failAsUnknown(operations, entry.index());
+            if (failedSteps.onFault(e, entry)) {
+                awaitingReplay.keep(entry.index(), local, completedCommands);
+            } else {
+                awaitingReplay.failAsUnknown(entry.index(), local);
+            }
         } catch (RuntimeException | Error e) {
             // The node is going to stop, but until then no read or snapshot may see a half-applied entry.
             state.takeOutOfService("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
@@ -160,11 +186,17 @@ final class EntryApplier {
                 writes.run(calls, context);
                 times.pause();
             }
+            completedCommands = count + 1;
             if (context.hasPendingEffects()) {
                 waker.processEffects(context);
                 times.pause();
             }
             if (calls.isEngineCommand()) {
+                FailedStepCommand failedStep = FailedStepCommand.decode(calls.command());
+                if (failedStep != null && !failedSteps.onApplied(failedStep, entry, count)) {
+                    awaitingReplay.keep(entry.index(), operations, completedCommands);
+                    return;
+                }
                 afterInternalCommand(calls.command());
                 times.pause();
             }
@@ -195,21 +227,8 @@ final class EntryApplier {
         state.digest().applied(entry);
         listener.changed();
         rebuilder.applied(entry.index());
+        failedSteps.mayHaveApplied(entry.index());
         waker.applied(entry.index());
         blockedClients.scheduleSweep();
-    }
-
-    private void failAsUnknown(@Nullable ClientRequest @Nullable [] operations, long index) {
-        if (operations == null) {
-            return;
-        }
-        for (ClientRequest operation : operations) {
-            if (operation != null) {
-                dispatcher.fail(
-                        (QueuedClientCommand) operation,
-                        "UNKNOWN the command is committed at index " + index + ", but this node's machine failed before"
-                                + " its result was known; check whether it was applied before retrying");
-            }
-        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.core.server.divergence.FailedStepResolver;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
@@ -99,6 +101,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     private final ReplicatedTimeTickScheduler tickScheduler;
     private final StateMachineRebuilder rebuilder;
+    private final FailedStepResolver failedSteps;
+    private final ApplyStepPolicies stepPolicies;
+    private final WritesAwaitingReplay awaitingReplay;
     private final EntryApplier entries;
     private final UndeliveredPopRestorer elementRestorer;
     private final OutOfMemoryWriteGuard heap;
@@ -202,6 +207,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
         BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting, subscriptions);
         ReplicatedStateListener listener = new StateChangeHandler();
         this.rebuilder = new StateMachineRebuilder(thread, inbox::post, state, executor, replicator, listener);
+        this.stepPolicies = executor.policies();
+        this.failedSteps = new FailedStepResolver(
+                shared.digestChannel().self(),
+                state,
+                stepPolicies,
+                rebuilder,
+                replicator,
+                clients::openForwarding,
+                this::schedule);
+        this.awaitingReplay = new WritesAwaitingReplay(
+                dispatcher, task -> schedule(options.requestTimeout().toNanos(), task));
         this.entries = new EntryApplier(
                 state,
                 commands.newContext(),
@@ -211,6 +227,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 times,
                 wakeups,
                 rebuilder,
+                failedSteps,
+                stepPolicies,
+                awaitingReplay,
                 metrics,
                 listener);
         StateDigestChannel digestChannel = shared.digestChannel();
@@ -254,6 +273,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.post(() -> {
             pubSub.subscriptions().applied(logged);
             startupLastIndex = logged;
+            failedSteps.mayHaveApplied(logged);
             checkLogReplayed();
         });
         divergenceDetector.start();
@@ -447,7 +467,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
     @Override
     public void takeSnapshot() {
         inbox.post(() -> {
-            if (state.outOfServiceError() == null) {
+            if (state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index())) {
+                stepPolicies.forgetThrough(state.index());
                 snapshots.capture();
             } else {
                 replicator.snapshotAbandoned("the machine is being rebuilt");
@@ -530,6 +551,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         clients.refuseNew();
         rebuilder.stop();
         inbox.post(divergenceDetector::stop);
+        inbox.post(awaitingReplay::stop);
         inbox.post(replyScheduler::stop);
         inbox.post(clients::stopPreparations);
         inbox.post(elementRestorer::stop);
@@ -606,6 +628,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         @Override
         public void replaced() {
             divergenceDetector.onStateReplaced();
+            failedSteps.onStateReplaced();
             replyScheduler.onStateReplaced();
             pubSub.subscriptions().onStateReplaced(state.index());
             appliedIndex = state.index();

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -104,7 +105,8 @@ final class CommandPipeline {
         if (refusal == null && operation.isWrite()) {
             refusal = runner.rejectionFor(command);
         }
-        if (refusal != null) {
+        // The decision about a failed step must reach the log, as it brings the state machine back into service.
+        if (refusal != null && FailedStepCommand.decode(command) == null) {
             error(refusal);
         } else if (enqueue(operation, command)) {
             forReplicator.add(operation);

@@ -107,7 +107,7 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     @Override
-    public Client openForwarding() {
+    public InternalClient openForwarding() {
         return LocalClient.forwarding(context, runner);
     }
 

@@ -87,6 +87,20 @@ public final class StateMachineRebuilder {
         scheduleRebuild();
     }
 
+    /**
+     * Rebuilds the state machine at once, after the members have decided about a failed step. A leader keeps its role,
+     * because the other members rebuild too.
+     *
+     * @param index the rebuild starts from a snapshot that was taken before this index
+     */
+    void rebuildBefore(long index) {
+        state.takeOutOfService("MACHINE this node's state is being rebuilt after a failed command (see the log of the"
+                + " node); nothing was done, try again");
+        listener.changed();
+        rebuildBeforeIndex = Math.min(rebuildBeforeIndex, index);
+        inbox.accept(this::rebuild);
+    }
+
     /** Reports a divergence between this node and other members to the replicator. */
     public void onDivergence(StateDivergence divergence) {
         boolean again = divergenceIndex != 0 && (divergence.index() == divergenceIndex || !divergence.exact());
@@ -151,6 +165,7 @@ public final class StateMachineRebuilder {
             state.restoreNewest();
         } catch (Throwable e) {
             LOG.error("can't rebuild the machine from its snapshot; retrying later", e);
+            replicator.machineDistrusted();
             scheduleRebuild();
             return;
         }

@@ -173,6 +173,8 @@ public final class InternalLogCommands {
                 reply.nodeLocalInteger(subscribers.applyAsInt(message));
             } else if (isUserChange(command)) {
                 users(command, state, reply);
+            } else if (FailedStepCommand.decode(command) != null) {
+                reply.ok(); // The command changes no state; the applier passes it on.
             } else {
                 openOrCloseSession(command, state.sessions(), bounds, context.nanos(), reply);
             }

@@ -13,6 +13,19 @@ public final class StateMachineFault extends Exception {
         this.thrown = thrown;
     }
 
+    /** Returns the fault that ends a trial of a step, whose effects must be discarded although it has not failed. */
+    static StateMachineFault completedTrial() {
+        return new StateMachineFault(new CompletedTrial());
+    }
+
+    public boolean isCompletedTrial() {
+        return thrown instanceof CompletedTrial;
+    }
+
+    private static final class CompletedTrial extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
     public Throwable thrown() {
         return thrown;
     }

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.core.platform.jvm.LargeStackThread;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
@@ -11,6 +13,7 @@ import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +27,13 @@ public final class WriteExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(WriteExecutor.class);
 
     private final RecordingApplier applier = new RecordingApplier();
+    private final ApplyStepPolicies policies = new ApplyStepPolicies();
     private boolean alwaysBuildsReplies;
+
+    /** Returns the policies by which this executor runs or skips its steps. */
+    public ApplyStepPolicies policies() {
+        return policies;
+    }
 
     /**
      * Makes this executor build replies even for commands without a client. The replies show whether a divergence is
@@ -52,6 +61,42 @@ public final class WriteExecutor {
      * @throws StateMachineFault if the state machine has failed and its state can't be trusted
      */
     public void run(
+            Machine machine,
+            Command command,
+            AppliedWriteContext context,
+            @Nullable Responder<Object> routed,
+            ExactlyOneReplyGuard reply)
+            throws StateMachineFault {
+        Policy policy = policies.beginStep();
+        if (policy == Policy.NORMAL) {
+            runWrite(machine, command, context, routed, reply);
+        } else if (policy == Policy.DROP) {
+            context.failed();
+            reply.replace(ApplicationErrors.dropped(context.index()));
+        } else {
+            runOnLargeStack(policy, () -> {
+                runWrite(machine, command, context, routed, reply);
+                return true;
+            });
+        }
+    }
+
+    private static boolean runOnLargeStack(Policy policy, Callable<Boolean> step) throws StateMachineFault {
+        boolean result;
+        try {
+            result = LargeStackThread.call(policy.stackBytes, step);
+        } catch (StateMachineFault e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new StateMachineFault(e);
+        }
+        if (policy == Policy.TRIAL) {
+            throw StateMachineFault.completedTrial();
+        }
+        return result;
+    }
+
+    private void runWrite(
             Machine machine,
             Command command,
             AppliedWriteContext context,
@@ -128,10 +173,18 @@ public final class WriteExecutor {
      * Runs the state machine's tick if the tick is due.
      *
      * @param context the context, positioned at the tick command
-     * @return false if the tick threw a deterministic exception; the state is then still the same on every node
+     * @return false if the tick threw a deterministic exception or was dropped; the state is then still the same on every node
      * @throws StateMachineFault if the state machine has failed and its state can't be trusted
      */
     boolean tick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
+        Policy policy = policies.beginStep();
+        if (policy == Policy.NORMAL) {
+            return runTick(machine, context);
+        }
+        return policy != Policy.DROP && runOnLargeStack(policy, () -> runTick(machine, context));
+    }
+
+    private static boolean runTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         try {
             if (machine.nextTick() <= context.nanos()) {
                 machine.tick(context);

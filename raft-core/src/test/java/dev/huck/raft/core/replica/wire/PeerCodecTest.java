@@ -152,7 +152,7 @@ class PeerCodecTest {
     void errorForANewerProtocolVersionNamesTheVersion() {
         byte[] frame = PeerCodec.encode(SMALL);
         frame[1] = PeerCodec.NEWEST + 1;
-        assertEquals("protocol version 4 unknown; this node speaks 1..3", reason(withValidChecksum(frame)));
+        assertEquals("protocol version 5 unknown; this node speaks 1..4", reason(withValidChecksum(frame)));
     }
 
     @Test
