@@ -18,6 +18,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +76,36 @@ class RatisNodeTest {
         try (Node node = open(options.toBuilder().engine("").build())) {
             assertEquals(2, sendCommand(node, "count"));
             assertEquals(3, sendCommand(node, "add"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void commandThatThrowsAnErrorIsDroppedOnBothNodes() throws Exception {
+        Supplier<Machine> machines = () -> Machines.json(
+                new CounterState(), commands -> commands.write("add", (state, context, command) -> ++state.count)
+                        .write("fail", (state, context, command) -> {
+                            state.count += 1000;
+                            throw new AssertionError("planned");
+                        }));
+        try (Node first = Node.open(options("ratis", "a").build(), machines)) {
+            assertTrue(first.awaitLeader(RatisTestNodes.TIMEOUT).isPresent());
+            try (Node second =
+                            Node.open(options("ratis", "b").join(first.address()).build(), machines);
+                    Client client = second.client()) {
+                assertEquals(1, sendCommand(second, "add"));
+                String reply = client.send("fail").toCompletableFuture().join().toString();
+                assertTrue(reply.contains("dropped and changed nothing"), reply);
+                assertEquals(2, sendCommand(second, "add"));
+                long end = System.nanoTime() + RatisTestNodes.TIMEOUT.toNanos();
+                try (Client other = first.client()) {
+                    Result added;
+                    do {
+                        added = other.send("add").toCompletableFuture().join();
+                    } while (added.toString().contains("MACHINE") && System.nanoTime() - end < 0);
+                    assertEquals(3, added.asLong());
+                }
+            }
         }
     }
 

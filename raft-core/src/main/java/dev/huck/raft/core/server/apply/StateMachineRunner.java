@@ -273,7 +273,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.post(() -> {
             pubSub.subscriptions().applied(logged);
             startupLastIndex = logged;
-            failedSteps.mayHaveApplied(logged);
+            failedSteps.start(logged);
             checkLogReplayed();
         });
         divergenceDetector.start();

@@ -61,6 +61,9 @@ public final class FailedStepResolver {
     /** This node may have completed every step before this one, in this process or in an earlier one. */
     private ApplyStep firstUncompleted = new ApplyStep(0, 0);
 
+    /** Whether the end of the log at startup is known. An engine may pass on entries earlier. */
+    private boolean isStarted;
+
     private @Nullable PendingDecision pending;
 
     /** What this node knows about the step whose decision it awaits. */
@@ -105,7 +108,13 @@ public final class FailedStepResolver {
         this.timers = timers;
     }
 
-    /** Records that this node may have applied the entries up to an index, now or before its start. */
+    /** Records the last index in the log at startup. An earlier process may have applied the entries up to it. */
+    public void start(long logged) {
+        mayHaveApplied(logged);
+        isStarted = true;
+    }
+
+    /** Records that this node may have applied the entries up to an index. */
     public void mayHaveApplied(long index) {
         if (index >= firstUncompleted.index()) {
             firstUncompleted = new ApplyStep(index + 1, 0);
@@ -286,7 +295,7 @@ public final class FailedStepResolver {
     }
 
     private void sendNext(PendingDecision awaited) {
-        if (pending != awaited) {
+        if (pending != awaited || !isStarted) {
             return;
         }
         if (awaited.failure == null) {

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
@@ -26,6 +27,8 @@ final class SimNodeConfigurer {
     private final boolean mixed;
 
     private final boolean compresses;
+    /** The number of the only host whose stack overflows; -1 until the first overflow. */
+    private int overflowingHost = -1;
 
     SimNodeConfigurer(
             SimWorld world,
@@ -117,8 +120,8 @@ final class SimNodeConfigurer {
     StateMachineFaultInjector trouble(SimProcess process) {
         return new StateMachineFaultInjector() {
             @Override
-            public void duringCommand() {
-                maybeThrowError();
+            public void duringCommand(long index) {
+                maybeThrowError(process, index);
             }
 
             @Override
@@ -137,12 +140,29 @@ final class SimNodeConfigurer {
         };
     }
 
-    private void maybeThrowError() {
+    private void maybeThrowError(SimProcess process, long index) {
         if (!troubled.getAsBoolean()) {
             return;
         }
         if (profile.happens(machines, SimFaultKind.MACHINE_ERROR)) {
-            throw new StackOverflowError("simulated");
+            throw mayOverflowStack(process, index) ? new StackOverflowError("simulated") : new OutOfMemoryError("simulated");
         }
+    }
+
+    /**
+     * Whether a stack overflow on this node can't make the members drop the command, which the checks of the history do
+     * not expect. So only one host overflows its stack, and only if that host is no quorum on its own.
+     */
+    private boolean mayOverflowStack(SimProcess process, long index) {
+        Configuration configuration = process.core().configuration();
+        if (configuration.index() >= index
+                || configuration.members().stream()
+                        .anyMatch(member -> configuration.isQuorum(store -> store == member.storeId()))) {
+            return false;
+        }
+        if (overflowingHost < 0) {
+            overflowingHost = process.host().number();
+        }
+        return overflowingHost == process.host().number();
     }
 }

@@ -101,12 +101,12 @@ public final class DeterminismCheckingMachine implements Machine {
     /**
      * Called before the state machine applies a command or a tick, when all effects of earlier commands are complete.
      */
-    private void beforeApply() {
+    private void beforeApply(WriteContext context) {
         // The choice depends on the position, so that all nodes compare their states after the same commands.
         if (current != 0 && stateEvery > 0 && Math.floorMod(SimRandom.mix(current), (long) stateEvery) == 0) {
             compareState(-current);
         }
-        trouble.duringCommand();
+        trouble.duringCommand(context.index());
     }
 
     private static String text(Command command) {
@@ -192,7 +192,7 @@ public final class DeterminismCheckingMachine implements Machine {
 
     @Override
     public void tick(WriteContext context) throws IOException {
-        beforeApply();
+        beforeApply(context);
         machine.tick(context);
         applied(context, "tick", "");
     }
@@ -226,7 +226,7 @@ public final class DeterminismCheckingMachine implements Machine {
         public <R> void write(Mutation<R> mutate, Responder<R> respond) {
             applier.<R>write(
                     context -> {
-                        beforeApply();
+                        beforeApply(context);
                         try {
                             R result = mutate.apply(context);
                             TextReplyRecorder text = new TextReplyRecorder();
@@ -248,7 +248,7 @@ public final class DeterminismCheckingMachine implements Machine {
 
         private WriteHandler watched(WriteHandler handler) {
             return (context, which, reply) -> {
-                beforeApply();
+                beforeApply(context);
                 TextReplyRecorder text = new TextReplyRecorder();
                 try {
                     handler.run(context, which, new TeeReply(reply, text));

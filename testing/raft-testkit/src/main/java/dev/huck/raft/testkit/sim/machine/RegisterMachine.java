@@ -155,7 +155,7 @@ public final class RegisterMachine implements Machine {
         long id = command.integer(1);
         values[key] = kind.apply(values[key], id);
         correctValues[key] = kind.apply(correctValues[key], id);
-        trouble.duringCommand();
+        trouble.duringCommand(context.index());
         position = StateMachineSafetyCheck.position(context.index(), context.ordinal());
         long bit = 1L << (position & 63);
         boolean isShown = kind != OperationType.DENY && kind != OperationType.BREAK;

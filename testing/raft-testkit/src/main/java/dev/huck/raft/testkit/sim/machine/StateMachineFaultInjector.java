@@ -7,7 +7,7 @@ import dev.huck.raft.testkit.sim.world.SimRandom;
  */
 public interface StateMachineFaultInjector {
     /** Injects no faults. */
-    StateMachineFaultInjector NONE = () -> {};
+    StateMachineFaultInjector NONE = index -> {};
 
     /** The ways to corrupt a state machine's memory while it applies a command. */
     enum BitFlipTarget {
@@ -33,8 +33,10 @@ public interface StateMachineFaultInjector {
     /**
      * Called in the middle of a command. May throw an {@link Error}, which is a fault of this node and not a result of
      * the command.
+     *
+     * @param index the index of the command's entry
      */
-    void duringCommand();
+    void duringCommand(long index);
 
     /** Returns how to corrupt the memory now. */
     default BitFlipTarget flip(long position) {
