@@ -1,9 +1,9 @@
 package dev.huck.raft.core.platform.jvm;
 
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.Objects;
 
 /** Runs one task with a larger stack than the calling thread has. The caller waits, so nothing runs concurrently. */
 public final class LargeStackThread {

@@ -1,8 +1,5 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.core.server.divergence.FailedStepResolver;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies;
-import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClientRequest;
@@ -12,8 +9,11 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.divergence.FailedStepResolver;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;

@@ -1,7 +1,5 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.core.server.divergence.FailedStepResolver;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
@@ -34,7 +32,9 @@ import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
 import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
 import dev.huck.raft.core.server.divergence.DivergenceDetector;
+import dev.huck.raft.core.server.divergence.FailedStepResolver;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;

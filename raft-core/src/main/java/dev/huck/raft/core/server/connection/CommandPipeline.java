@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.connection;
 
-import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -9,6 +8,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.connection;
 
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ForwardedClient;

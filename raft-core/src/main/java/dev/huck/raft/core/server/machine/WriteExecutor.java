@@ -1,7 +1,5 @@
 package dev.huck.raft.core.server.machine;
 
-import dev.huck.raft.core.platform.jvm.LargeStackThread;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
@@ -11,6 +9,8 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.platform.jvm.LargeStackThread;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
