@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,10 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests TLS against {@code openssl} and {@code redis-cli}, with certificates that are created by the manual's commands.
@@ -54,6 +61,62 @@ class OpenSslTest {
                 .tlsKey(directory.resolve("a.key"))
                 .tlsCa(directory.resolve("ca.crt"));
         assertTrue(Files.exists(directory.resolve("a.crt")), output);
+    }
+
+    /** Python 3.13 and later verify certificates in this way by default. */
+    @Test
+    void certificatesOfTheManualPassStrictVerification() throws Exception {
+        assertEquals("a.crt: OK\n", run("openssl verify -x509_strict -CAfile ca.crt a.crt"));
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "genrsa -traditional 2048,         RSA",
+        "ecparam -genkey -name prime256v1, EC",
+        "ecparam -genkey -name secp521r1,  EC",
+    })
+    void keysInPkcs1AndSec1AreServed(String generate, String label) throws Exception {
+        run("openssl " + generate + " > b.key && openssl req -x509 -key b.key -subj /CN=b -out b.crt");
+        assertTrue(Files.readString(directory.resolve("b.key")).contains("BEGIN " + label + " PRIVATE KEY"));
+        try (TransportFixture served = new TransportFixture(files("b.crt", "b.key"), true)) {
+            assertEquals("PONG\n", run(redisCli(served, "--tls --cacert b.crt PING")));
+        }
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "genrsa -traditional 2048,                                does not belong to the first certificate",
+        "ecparam -genkey -name prime256v1,                        does not belong to the first certificate",
+        "ecparam -genkey -name secp384r1,                         does not belong to the first certificate",
+        "ec -in a.key -aes128 -passout pass:word,                 is protected by a password",
+        "pkey -in a.key -outform DER,                             DER and PKCS #12",
+        "pkcs12 -export -inkey a.key -in a.crt -passout pass:word, DER and PKCS #12",
+    })
+    void errorForAnUnusableKeyNamesTheCause(String generate, String cause) throws Exception {
+        run("openssl " + generate + " > unusable.key");
+        Options options = files("a.crt", "unusable.key").build();
+        String error = String.valueOf(
+                assertThrows(HuckException.StartFailed.class, () -> new RedconProvider().open(options))
+                        .getMessage());
+        assertTrue(error.contains(cause) && error.contains("unusable.key"), error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void keyAndCertificateInOneFileSavedOnWindowsAreServed(String charset) throws Exception {
+        String both = "\uFEFF" + run("cat a.key a.crt").replace("\n", "\r\n");
+        Files.writeString(directory.resolve("both.pem"), both, Charset.forName(charset));
+        try (TransportFixture served = new TransportFixture(files("both.pem", "both.pem"), true)) {
+            assertEquals("PONG\n", run(redisCli(served, "--tls --cacert ca.crt PING")));
+        }
+    }
+
+    private static Options.Builder files(String certificate, String key) {
+        return TransportFixture.options()
+                .tlsCert(directory.resolve(certificate))
+                .tlsKey(directory.resolve(key));
     }
 
     @Test

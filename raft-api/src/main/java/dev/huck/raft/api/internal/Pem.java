@@ -16,6 +16,7 @@ import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file in PEM, the text format in which openssl and most certificate authorities write certificates and keys. Error
@@ -61,7 +63,7 @@ public record Pem(Path file, byte[] content) {
             }
         }
         if (found.isEmpty()) {
-            throw new CertificateException(file + " contains no certificate in PEM (BEGIN CERTIFICATE)");
+            throw new CertificateException(file + " contains no certificate in PEM (BEGIN CERTIFICATE)" + binaryFormatHint());
         }
         return found;
     }
@@ -80,8 +82,9 @@ public record Pem(Path file, byte[] content) {
      * would only show in the first handshake.
      */
     public PrivateKey keyOf(Pem certified) throws GeneralSecurityException {
-        PrivateKey key = key();
-        if (!matchesPublicKey(key, certified.certificates().get(0).getPublicKey())) {
+        PublicKey publicKey = certified.certificates().get(0).getPublicKey();
+        PrivateKey key = key(publicKey);
+        if (key == null || !matchesPublicKey(key, publicKey)) {
             throw new InvalidKeyException(
                     "the private key in " + file + " does not belong to the first certificate in " + certified.file);
         }
@@ -97,43 +100,59 @@ public record Pem(Path file, byte[] content) {
                 };
         byte[] text = {1, 2, 3, 4};
         Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(key);
-        signature.update(text);
-        byte[] signed = signature.sign();
         try {
+            signature.initSign(key);
+            signature.update(text);
+            byte[] signed = signature.sign();
             signature.initVerify(certified);
             signature.update(text);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            return false; // the keys use different algorithms
+            return false; // the keys use different algorithms or curves
         }
     }
 
-    private PrivateKey key() throws GeneralSecurityException {
+    /** Returns the file's first private key; null for a SEC 1 key if the certificate has no curve to complete it. */
+    private @Nullable PrivateKey key(PublicKey certified) throws GeneralSecurityException {
         Matcher block = blocks();
         while (block.find()) {
             String kind = block.group(1);
             if (kind.equals("PRIVATE KEY")) {
-                return key(bytes(block));
+                return parsePkcs8(bytes(block));
             }
             if (kind.equals("ENCRYPTED PRIVATE KEY") || block.group(2).contains("ENCRYPTED")) {
                 throw new InvalidKeySpecException(file
                         + " is protected by a password, which a node can't ask for; convert it, and let only the node"
                         + " read the result: " + conversionCommand());
             }
+            if (kind.equals("RSA PRIVATE KEY")) {
+                return parsePkcs8(Pkcs8Encoder.fromPkcs1(bytes(block)));
+            }
+            if (kind.equals("EC PRIVATE KEY")) {
+                return certified instanceof ECKey curve
+                        ? parsePkcs8(Pkcs8Encoder.fromSec1(bytes(block), curve.getParams()))
+                        : null;
+            }
             if (kind.endsWith(" PRIVATE KEY")) {
-                throw new InvalidKeySpecException(
-                        file + " has an old format (BEGIN " + kind + "); convert it: " + conversionCommand());
+                throw new InvalidKeySpecException(file + " contains a kind of key that TLS here does not use (BEGIN "
+                        + kind + "); take an EC or RSA key from openssl");
             }
         }
-        throw new InvalidKeySpecException(file + " contains no private key in PEM (BEGIN PRIVATE KEY)");
+        throw new InvalidKeySpecException(file + " contains no private key in PEM (BEGIN PRIVATE KEY)" + binaryFormatHint());
+    }
+
+    /** Returns advice if the file begins like DER, with a sequence, and otherwise an empty string. */
+    private String binaryFormatHint() {
+        return content.length > 0 && content[0] == 0x30
+                ? "; DER and PKCS #12 files must be converted to PEM, with openssl x509, pkey or pkcs12"
+                : "";
     }
 
     private String conversionCommand() {
         return "openssl pkcs8 -topk8 -nocrypt -in " + file + " -out new.key";
     }
 
-    private PrivateKey key(byte[] bytes) throws GeneralSecurityException {
+    private PrivateKey parsePkcs8(byte[] bytes) throws GeneralSecurityException {
         PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(bytes);
         for (String kind : KEY_ALGORITHMS) {
             try {
@@ -147,7 +166,8 @@ public record Pem(Path file, byte[] content) {
     }
 
     private Matcher blocks() {
-        return BLOCK.matcher(new String(content, StandardCharsets.ISO_8859_1));
+        // PEM is ASCII, so removing the zero bytes decodes UTF-16, which PowerShell's redirection writes.
+        return BLOCK.matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
     }
 
     private byte[] bytes(Matcher block) throws CertificateException {
