@@ -111,3 +111,19 @@ tests:
         exp_samples:
           - labels: '{instance="a"}'
             value: 1
+
+  - name: certificates that expire in 13 days and in 15 days, and one that is renewed
+    interval: 1m
+    input_series:
+      - series: huck_tls_certificate_expiry_timestamp_seconds{instance="a"}
+        values: 1123200x30
+      - series: huck_tls_certificate_expiry_timestamp_seconds{instance="b"}
+        values: 1296000x30
+      - series: huck_tls_certificate_expiry_timestamp_seconds{instance="c"}
+        values: 1123200x15 7776000x14
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HuckCertificateExpiresSoon", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1

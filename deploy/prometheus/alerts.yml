@@ -106,6 +106,15 @@ groups:
           summary: "{{ $labels.instance }} can't take snapshots"
           description: "The log grows until the disk is full. http://{{ $labels.instance }}/readyz shows the reason; SAVE tries again."
 
+      # Lower the threshold if your certificates are renewed less than 14 days before they expire.
+      - alert: HuckCertificateExpiresSoon
+        expr: huck_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the TLS certificate of {{ $labels.instance }} expires within 14 days, or has expired"
+          description: "Clients and nodes can't connect after that. The node's log names the certificate, which may be an issuer's, and says why new files were refused."
+
       - alert: HuckStatesDiffer
         expr: increase(huck_divergences_total[1h]) > 0
         labels: {severity: critical}

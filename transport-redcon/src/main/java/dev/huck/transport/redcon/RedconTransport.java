@@ -49,8 +49,10 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -340,6 +342,11 @@ final class RedconTransport implements Transport {
                     places.stream().findFirst().flatMap(HostPort::parse).orElse(name);
             return movingNotifier.notifyClients(name, place, within, threads.group()::schedule);
         });
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.ofNullable(tls).map(TlsManager::certificateExpiry);
     }
 
     @Override

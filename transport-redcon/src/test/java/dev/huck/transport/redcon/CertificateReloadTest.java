@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLSocket;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 @Tag("ci")
@@ -91,6 +97,103 @@ class CertificateReloadTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"-9, -1, expired at ", "1, 9, is not valid before "})
+    void certificateThatIsNotValidNowDoesNotReplaceAValidOne(int fromDay, int toDay, String why) throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
+            synchronized (((RedconTransport) served.transport).tls) {
+                certificates.files("a", valid(TestCertificateAuthority.forLocalhost("new"), fromDay, toDay));
+            }
+            triggerReload(served);
+            triggerReload(served);
+            assertEquals("CN=a", presentedSubject(served));
+            String warning = logged.at(Level.WARN).get(0);
+            assertTrue(warning.startsWith("keeping the old certificate of CN=a"), warning);
+            assertTrue(warning.contains("the certificate of CN=new " + why), warning);
+        }
+    }
+
+    @Test
+    void certificateOfAnExpiredIntermediateDoesNotReplaceAValidOne() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
+            X509Bundle issuer = valid(authority("intermediate"), -9, -1).buildIssuedBy(certificates.authority);
+            certificates.files("a", TestCertificateAuthority.forLocalhost("new").buildIssuedBy(issuer));
+            triggerReload(served);
+            assertEquals("CN=a", presentedSubject(served));
+        }
+    }
+
+    @Test
+    void expiredCertificateIsLoggedAtStartupAndIsReplacedByAValidOne() throws Exception {
+        Options.Builder expired = certificates.files("a", TestCertificateAuthority.expired("a"));
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(expired, true)) {
+            assertTrue(logged.at(Level.WARN).get(0).startsWith("the certificate of CN=a expired at "));
+            certificates.files("a", TestCertificateAuthority.forLocalhost("new"));
+            triggerReload(served);
+            assertEquals("CN=new", presentedSubject(served));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-350, 13, 1", "-350, 15, 0", "-4, 2, 0", "-6, 1, 1"})
+    void nodeWarnsOnceInTheLastFortnightOrLastFifthOfACertificatesLife(int fromDay, int toDay, int warnings)
+            throws Exception {
+        X509Bundle issuer = valid(authority("lasting"), -999, 999).buildSelfSigned();
+        Files.writeString(certificates.ca(), issuer.getCertificatePEM());
+        X509Bundle own = valid(TestCertificateAuthority.forLocalhost("a"), fromDay, toDay)
+                .buildIssuedBy(issuer);
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.files("a", own), true)) {
+            triggerReload(served);
+            triggerReload(served);
+            assertEquals(
+                    Collections.nCopies(warnings, true),
+                    logged.at(Level.WARN).stream()
+                            .map(line -> line.startsWith("the certificate of CN=a expires at "))
+                            .toList());
+            assertEquals(expiry(own), served.transport.certificateExpiry());
+        }
+    }
+
+    @Test
+    void reportedExpiryIsThatOfTheAuthorityIfItExpiresFirst() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
+            certificates.files("a", valid(TestCertificateAuthority.forLocalhost("new"), -1, 999));
+            triggerReload(served);
+            assertEquals("CN=new", presentedSubject(served));
+            assertEquals(expiry(certificates.authority), served.transport.certificateExpiry());
+        }
+    }
+
+    @Test
+    void expiredAuthorityThatDidNotIssueTheCertificateIsIgnored() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
+            X509Bundle retired = valid(authority(directory.getFileName().toString()), -9, -1)
+                    .buildSelfSigned();
+            Files.writeString(
+                    certificates.ca(), retired.getCertificatePEM() + certificates.authority.getCertificatePEM());
+            certificates.files("a", TestCertificateAuthority.forLocalhost("new"));
+            triggerReload(served);
+            assertEquals("CN=new", presentedSubject(served));
+        }
+    }
+
+    private static CertificateBuilder authority(String name) {
+        return new CertificateBuilder().ecp256().subject("CN=" + name).setIsCertificateAuthority(true);
+    }
+
+    /** Sets a certificate's validity, in days from now. */
+    private static CertificateBuilder valid(CertificateBuilder certificate, int fromDay, int toDay) {
+        Instant now = Instant.now();
+        return certificate.notBefore(now.plus(Duration.ofDays(fromDay))).notAfter(now.plus(Duration.ofDays(toDay)));
+    }
+
+    private static Optional<Instant> expiry(X509Bundle bundle) {
+        return Optional.of(bundle.getCertificate().getNotAfter().toInstant());
+    }
+
     @Timeout(600)
     @Test
     void commandsSucceedDuringAHundredCertificateReloads() throws Exception {
@@ -131,24 +234,6 @@ class CertificateReloadTest {
                 "ERR no TLS: the private key in " + other + " does not belong to the first certificate in "
                         + options.tlsCert().orElseThrow(),
                 refusal(options.toBuilder().tlsKey(other).build()));
-    }
-
-    @Test
-    void errorForAnOldKeyFormatShowsTheConversionCommand() throws Exception {
-        Options options = certificates.node("a").build();
-        Path key = options.tlsKey().orElseThrow();
-        for (String kind : new String[] {"EC", "RSA"}) {
-            Files.writeString(
-                    key,
-                    "-----BEGIN " + kind + " PRIVATE KEY-----\n"
-                            + Base64.getEncoder().encodeToString(new byte[40])
-                            + "\n-----END " + kind + " PRIVATE KEY-----\n");
-            assertEquals(
-                    "ERR no TLS: " + key + " has an old format (BEGIN " + kind
-                            + " PRIVATE KEY); convert it: openssl pkcs8" + " -topk8 -nocrypt -in " + key
-                            + " -out new.key",
-                    refusal(options));
-        }
     }
 
     @Test

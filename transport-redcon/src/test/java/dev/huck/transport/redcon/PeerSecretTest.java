@@ -9,7 +9,9 @@ import ch.qos.logback.classic.Level;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Lane;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,35 @@ class PeerSecretTest {
                 TransportFixture other =
                         new TransportFixture(certificates.node("b").peerSecret(SECRET), true)) {
             assertFrameArrives(one, other);
+        }
+    }
+
+    @Test
+    void certificateWithOnlyServerAuthSufficesTogetherWithThePeerSecret(@TempDir Path directory) throws Exception {
+        TestCertificateAuthority certificates = new TestCertificateAuthority(directory);
+        Options.Builder serverOnly = certificates.files("a", TestCertificateAuthority.serverOnly("a"));
+        try (TransportFixture one = new TransportFixture(serverOnly.peerSecret(SECRET), true);
+                TransportFixture other =
+                        new TransportFixture(certificates.node("b").peerSecret(SECRET), true)) {
+            assertFrameArrives(one, other);
+            assertFrameArrives(other, one);
+        }
+    }
+
+    @Tag("ci")
+    @Test
+    void whitespaceAroundASecretIsLoggedAndStaysPartOfTheSecret() throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture caller = new TransportFixture(options("one ", null), true);
+                TransportFixture called = new TransportFixture(options("one", null), true)) {
+            assertEquals(
+                    List.of("the value of --peer-secret begins or ends with white space, which counts as part of the"
+                            + " secret; all nodes need the same white space"),
+                    logged.at(Level.WARN));
+            await().atMost(20, TimeUnit.SECONDS).until(() -> {
+                caller.transport.send(called.transport.address(), Lane.CONTROL, "x".getBytes(US_ASCII));
+                return logged.at(Level.WARN).stream().anyMatch(line -> line.contains("does not know the peers'"));
+            });
         }
     }
 

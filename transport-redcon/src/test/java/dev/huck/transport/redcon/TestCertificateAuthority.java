@@ -44,6 +44,11 @@ public final class TestCertificateAuthority {
                 .addSanDnsName("localhost");
     }
 
+    /** Returns a builder for a certificate with only {@code serverAuth}, as public authorities issue them. */
+    static CertificateBuilder serverOnly(String name) {
+        return forLocalhost(name).addExtendedKeyUsageServerAuth();
+    }
+
     static CertificateBuilder expired(String name) {
         Instant now = Instant.now();
         return forLocalhost(name).notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(1)));

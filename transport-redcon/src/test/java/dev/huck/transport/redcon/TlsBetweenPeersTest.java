@@ -74,6 +74,35 @@ class TlsBetweenPeersTest {
     }
 
     @Test
+    void bothNodesLogACertificateWithoutClientAuthIfThereIsNoPeerSecret() throws Exception {
+        assertBothLog(
+                certificates.files("caller", TestCertificateAuthority.serverOnly("caller")),
+                certificates.node("called"),
+                REFUSED + "caller",
+                "its certificate lacks the extended key usage clientAuth, which a node needs unless all nodes have");
+    }
+
+    @Test
+    void certificateWithoutClientAuthIsRefusedWhileThePeerSecretIsOptional() throws Exception {
+        assertBothLog(
+                certificates.files("caller", TestCertificateAuthority.serverOnly("caller")),
+                certificates.node("called").peerSecret("a secret of nodes").peerSecretBefore("none"),
+                REFUSED + "caller",
+                "its certificate lacks the extended key usage clientAuth");
+    }
+
+    @Test
+    void expiredCertificateWithoutClientAuthIsRefusedDespiteThePeerSecret() throws Exception {
+        String secret = "a secret of nodes";
+        CertificateBuilder expired = TestCertificateAuthority.expired("caller").addExtendedKeyUsageServerAuth();
+        assertBothLog(
+                certificates.files("caller", expired).peerSecret(secret),
+                certificates.node("called").peerSecret(secret),
+                REFUSED + "caller",
+                "its certificate is not valid now (NotAfter: ");
+    }
+
+    @Test
     void bothNodesLogACertificateForAnotherHostName() throws Exception {
         CertificateBuilder elsewhere =
                 new CertificateBuilder().ecp256().subject("CN=called").addSanDnsName("n1.example");

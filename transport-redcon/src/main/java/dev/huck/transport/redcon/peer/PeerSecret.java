@@ -2,6 +2,7 @@ package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
+import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -53,6 +54,8 @@ public final class PeerSecret {
             log.warn("the peers' secret has fewer than {} characters, so it may be guessed", MIN_RECOMMENDED_LENGTH);
         }
         String before = options.peerSecretBefore().orElse(null);
+        warnOfWhitespace("--peer-secret", secret);
+        warnOfWhitespace("--peer-secret-before", before);
         boolean required = Exposure.requiresSecret(options);
         List<SecretKey> keys = new ArrayList<>(List.of(KEY_CACHE.computeIfAbsent(secret, PeerSecret::deriveKey)));
         if (before != null && required) {
@@ -63,6 +66,16 @@ public final class PeerSecret {
                     + " --peer-secret-before");
         }
         return new PeerSecret(List.copyOf(keys), required);
+    }
+
+    /** A secret is not trimmed, because running nodes of earlier releases use it with its white space. */
+    private static void warnOfWhitespace(String option, @Nullable String secret) {
+        if (secret != null && !secret.equals(Texts.trimmed(secret))) {
+            log.warn(
+                    "the value of {} begins or ends with white space, which counts as part of the secret; all nodes"
+                            + " need the same white space",
+                    option);
+        }
     }
 
     private static SecretKey deriveKey(String secret) {

@@ -10,13 +10,16 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The TLS contexts for incoming and outgoing connections, built from one set of certificates. */
-record TlsContexts(TlsIdentity identity, SslContext accepting, SslContext connecting) {
+record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContext accepting, SslContext connecting) {
     private static final String[] PROTOCOL_VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     /**
@@ -34,13 +37,21 @@ record TlsContexts(TlsIdentity identity, SslContext accepting, SslContext connec
             "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-    static TlsContexts of(TlsIdentity identity) throws SSLException {
+    /**
+     * Builds the contexts.
+     *
+     * @param requiresSecret whether peers must prove the peer secret, in which case they need no {@code clientAuth}
+     */
+    static TlsContexts of(TlsIdentity identity, boolean requiresSecret) throws IOException, GeneralSecurityException {
+        X509ExtendedTrustManager trust = identity.trustManager();
         X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
         return new TlsContexts(
                 identity,
+                CertificateValidity.of(identity.chain(), List.of(trust.getAcceptedIssuers())),
                 // Whether a connection comes from a peer is known only after the handshake, so a client certificate is
                 // requested but not required.
                 common(SslContextBuilder.forServer(identity.key(), chain), identity)
+                        .trustManager(requiresSecret ? new ServerAuthTrustManager(trust) : trust)
                         .clientAuth(ClientAuth.OPTIONAL)
                         .build(),
                 common(SslContextBuilder.forClient().keyManager(identity.key(), chain), identity)

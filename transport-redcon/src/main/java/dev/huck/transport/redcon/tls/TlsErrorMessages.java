@@ -24,6 +24,9 @@ final class TlsErrorMessages {
             "unknown_ca",
             "certificate_required");
 
+    static final String NO_CLIENT_AUTH =
+            "lacks the extended key usage clientAuth, which a node needs unless all nodes have --peer-secret";
+
     private TlsErrorMessages() {}
 
     /**
@@ -51,6 +54,9 @@ final class TlsErrorMessages {
         }
         if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
             return "its certificate is of no authority that this node trusts (--tls-ca): " + message;
+        }
+        if (lower.startsWith("extended key usage") && lower.contains("client authentication")) {
+            return "its certificate " + NO_CLIENT_AUTH;
         }
         if (lower.startsWith("no subject alternative") || lower.startsWith("no name matching")) {
             return "its certificate is for other names: " + message;

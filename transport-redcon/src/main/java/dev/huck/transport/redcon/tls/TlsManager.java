@@ -1,6 +1,7 @@
 package dev.huck.transport.redcon.tls;
 
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.Exposure;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import io.netty.channel.Channel;
@@ -15,6 +16,8 @@ import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,6 +49,8 @@ public final class TlsManager implements AutoCloseable {
 
     private static final long RELOAD_INTERVAL_MILLIS = 1000;
 
+    private static final Duration EXPIRY_WARNING_INTERVAL = Duration.ofDays(1);
+
     /** How long a closing connection may take to send its remaining output. */
     private static final long FLUSH_TIMEOUT_MILLIS = 1000;
 
@@ -60,8 +65,8 @@ public final class TlsManager implements AutoCloseable {
     private volatile TlsContexts contexts;
 
     /**
-     * The file contents from which the current contexts were built. Guarded by this object's lock, as are the next two
-     * fields.
+     * The file contents from which the current contexts were built. Guarded by this object's lock, as are the
+     * following fields.
      */
     private TlsFiles loadedFiles;
 
@@ -70,6 +75,11 @@ public final class TlsManager implements AutoCloseable {
 
     /** The problem that was logged last; null once the files are usable again. */
     private @Nullable String loggedProblem;
+
+    /** The last warning about the validity of the certificate in use; null for none. */
+    private @Nullable String loggedExpiry;
+
+    private Instant expiryLoggedAt = Instant.EPOCH;
 
     private TlsManager(Options options, TlsFiles files, TlsContexts contexts) {
         this.options = options;
@@ -86,11 +96,17 @@ public final class TlsManager implements AutoCloseable {
      */
     public static TlsManager open(Options options) throws IOException, GeneralSecurityException {
         TlsFiles files = TlsFiles.read(options);
-        TlsManager opened = new TlsManager(options, files, TlsContexts.of(TlsIdentity.of(files)));
+        TlsManager opened = new TlsManager(options, files, load(files, options));
         log.info("speaking TLS ({}) with the {}", opened.contexts.provider(), opened.contexts.identity());
+        opened.warnOfMissingClientAuth();
+        opened.warnOfExpiry();
         opened.reloader.scheduleWithFixedDelay(
                 opened::checkForNewCertificates, RELOAD_INTERVAL_MILLIS, RELOAD_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         return opened;
+    }
+
+    private static TlsContexts load(TlsFiles files, Options options) throws IOException, GeneralSecurityException {
+        return TlsContexts.of(TlsIdentity.of(files), Exposure.requiresSecret(options));
     }
 
     private static ThreadFactory daemonThreads(String name) {
@@ -112,17 +128,54 @@ public final class TlsManager implements AutoCloseable {
             log.warn("keeping the old {}, as the new one can't be used: {}", contexts.identity(), wrong);
         }
         lastProblem = wrong;
+        warnOfExpiry();
     }
 
-    /** Reloads the files if they have changed. Returns the problem with the files; null if there is none. */
+    /** Warns once a day if the certificate in use is not valid, or expires soon. */
+    private synchronized void warnOfExpiry() {
+        Instant now = Instant.now();
+        CertificateValidity validity = contexts.validity();
+        String warning =
+                validity.problem(now).or(() -> validity.upcomingExpiry(now)).orElse(null);
+        if (warning != null
+                && (!warning.equals(loggedExpiry) || now.isAfter(expiryLoggedAt.plus(EXPIRY_WARNING_INTERVAL)))) {
+            log.warn("{}; replace its file, as clients and nodes connect only while it is valid", warning);
+            expiryLoggedAt = now;
+        }
+        loggedExpiry = warning;
+    }
+
+    private void warnOfMissingClientAuth() throws GeneralSecurityException {
+        if (!Exposure.requiresSecret(options)
+                && TlsIdentity.lacksClientAuth(contexts.identity().chain().get(0))) {
+            log.warn("other nodes will refuse this node's certificate: it {}", TlsErrorMessages.NO_CLIENT_AUTH);
+        }
+    }
+
+    /** When the certificate in use expires, or one of its issuers if that is earlier. */
+    public Instant certificateExpiry() {
+        return contexts.validity().expiry();
+    }
+
+    /**
+     * Reloads the files if they have changed, unless that would replace a valid certificate by one that is not valid
+     * now. Returns the problem with the files; null if there is none.
+     */
     private @Nullable String reload() {
         try {
             TlsFiles files = TlsFiles.read(options);
             // Compare the contents: a file may be replaced by a link to another folder, or rewritten unchanged.
             if (!files.hasSameContent(loadedFiles)) {
-                contexts = TlsContexts.of(TlsIdentity.of(files));
+                TlsContexts loaded = load(files, options);
+                Instant now = Instant.now();
+                Optional<String> invalid = loaded.validity().problem(now);
+                if (invalid.isPresent() && contexts.validity().problem(now).isEmpty()) {
+                    return invalid.get();
+                }
+                contexts = loaded;
                 loadedFiles = files;
                 log.info("new connections use the reloaded {}", contexts.identity());
+                warnOfMissingClientAuth();
             }
             loggedProblem = null;
             return null;
