@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -154,5 +156,25 @@ class DockerAndKubernetesFilesTest {
         String settings = settings(container.get("args"), environment);
         assertTrue(settings.contains("\nexpect " + spec.get("replicas") + " "), settings);
         assertTrue(settings.contains("\nadvertise huck-0.huck:7481 "), settings);
+    }
+
+    /** A node verifies the name by which it reaches another node, and a new pod reaches the others by {@code --join}. */
+    @Test
+    void certificateOfTheManualNamesTheJoinHostAndEveryPod() throws IOException {
+        String manifest = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
+        List<String> needed = new ArrayList<>(List.of("DNS:" + firstGroup("--join, \"(.*?):", manifest)));
+        String domain = firstGroup("\\$\\(HUCK_ID\\)(.*?):", manifest);
+        for (int pod = 0; pod < Integer.parseInt(firstGroup("replicas: (\\d+)", manifest)); pod++) {
+            needed.add("DNS:huck-" + pod + domain);
+        }
+        String manual = Files.readString(PROJECT.resolve("docs/operations/deploy.md"));
+        needed.removeAll(List.of(firstGroup("subjectAltName=(.*?)\"", manual).split(",")));
+        assertEquals(List.of(), needed);
+    }
+
+    private static String firstGroup(String pattern, String text) {
+        Matcher matcher = Pattern.compile(pattern).matcher(text);
+        assertTrue(matcher.find(), pattern);
+        return matcher.group(1);
     }
 }
