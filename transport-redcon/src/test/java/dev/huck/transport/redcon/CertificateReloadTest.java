@@ -170,8 +170,8 @@ class CertificateReloadTest {
     @Test
     void expiredAuthorityThatDidNotIssueTheCertificateIsIgnored() throws Exception {
         try (TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
-            X509Bundle retired = valid(authority(directory.getFileName().toString()), -9, -1)
-                    .buildSelfSigned();
+            X509Bundle retired =
+                    valid(authority(directory.getFileName().toString()), -9, -1).buildSelfSigned();
             Files.writeString(
                     certificates.ca(), retired.getCertificatePEM() + certificates.authority.getCertificatePEM());
             certificates.files("a", TestCertificateAuthority.forLocalhost("new"));

@@ -97,8 +97,8 @@ class OpenSslTest {
     void errorForAnUnusableKeyNamesTheCause(String generate, String cause) throws Exception {
         run("openssl " + generate + " > unusable.key");
         Options options = files("a.crt", "unusable.key").build();
-        String error = String.valueOf(
-                assertThrows(HuckException.StartFailed.class, () -> new RedconProvider().open(options))
+        String error =
+                String.valueOf(assertThrows(HuckException.StartFailed.class, () -> new RedconProvider().open(options))
                         .getMessage());
         assertTrue(error.contains(cause) && error.contains("unusable.key"), error);
     }

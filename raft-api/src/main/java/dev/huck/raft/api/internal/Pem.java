@@ -63,7 +63,8 @@ public record Pem(Path file, byte[] content) {
             }
         }
         if (found.isEmpty()) {
-            throw new CertificateException(file + " contains no certificate in PEM (BEGIN CERTIFICATE)" + binaryFormatHint());
+            throw new CertificateException(
+                    file + " contains no certificate in PEM (BEGIN CERTIFICATE)" + binaryFormatHint());
         }
         return found;
     }
@@ -138,7 +139,8 @@ public record Pem(Path file, byte[] content) {
                         + kind + "); take an EC or RSA key from openssl");
             }
         }
-        throw new InvalidKeySpecException(file + " contains no private key in PEM (BEGIN PRIVATE KEY)" + binaryFormatHint());
+        throw new InvalidKeySpecException(
+                file + " contains no private key in PEM (BEGIN PRIVATE KEY)" + binaryFormatHint());
     }
 
     /** Returns advice if the file begins like DER, with a sequence, and otherwise an empty string. */

@@ -17,13 +17,15 @@ public final class KnownCommandNames {
      * Redis's commands that Huck lacks. Rules that were written for Redis name them, as in {@code -debug}. Other unknown
      * names are refused, because a misspelled {@code -flushal} would leave the command allowed.
      */
-    private static final Set<String> UNSUPPORTED_REDIS_COMMANDS = Set.of("""
+    private static final Set<String> UNSUPPORTED_REDIS_COMMANDS = Set.of(
+            """
             cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports cluster|delslots
             cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|getkeysinslot cluster|meet
             cluster|replicas cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch
             cluster|setslot cluster|slaves debug failover latency|histogram memory|malloc-stats memory|purge migrate
             module|load module|loadex module|unload pfdebug pfselftest replicaof restore-asking script|debug slaveof
-            """.split("\\s+"));
+            """
+                    .split("\\s+"));
 
     private final Set<String> commands;
     private final Set<String> containers;

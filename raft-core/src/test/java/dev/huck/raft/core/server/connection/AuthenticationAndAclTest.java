@@ -305,7 +305,8 @@ class AuthenticationAndAclTest {
 
     @Test
     void startupPasswordOfOnlyWhitespaceDoesNotAllowAnEmptyPassword() throws IOException {
-        shell = new CommandProcessingFixture(Options.builder().password("\u00A0").build());
+        shell = new CommandProcessingFixture(
+                Options.builder().password("\u00A0").build());
         shell.boot();
         assertEquals(WRONG_PASSWORD, login(shell.connect(), null, ""));
     }
