@@ -125,7 +125,7 @@ final class RedconTransport implements Transport {
         this.secret = PeerSecret.of(options);
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
-        this.movingNotifier = new MovingPushMessageSender(clients);
+        this.movingNotifier = new MovingPushMessageSender(clients, options.redirect());
         this.commands = new RespConnectionCommands(clients, this::leads);
         this.port = bind(wanted, host);
         boolean chosen = host instanceof Inet4Address

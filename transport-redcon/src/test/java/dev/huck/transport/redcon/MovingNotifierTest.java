@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.huck.raft.api.Redirect;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,40 @@ class MovingNotifierTest {
             byName.close();
             byItself.close();
             gone.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    private static RawSocketClient nodeRedis(TransportFixture served, String type) throws IOException {
+        RawSocketClient wire = client(served, "3", type);
+        assertEquals("+OK\r\n", wire.ask("CLIENT SETINFO LIB-NAME node-redis(shop)\r\n", 5));
+        return wire;
+    }
+
+    @Test
+    void forwardingNodeNamesNoOtherAddressToNodeRedis() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            RawSocketClient internal = nodeRedis(served, "internal-ip");
+            RawSocketClient external = nodeRedis(served, "external-fqdn");
+            RawSocketClient byItself = nodeRedis(served, "none");
+            CompletableFuture<Void> gone =
+                    served.transport.moveClients("localhost:7482", DEADLINE).toCompletableFuture();
+            String moving = ">4\r\n$6\r\nMOVING\r\n:1\r\n:20\r\n_\r\n";
+            assertEquals(moving, byItself.read(moving.length()));
+            assertEquals("+PONG\r\n", internal.ask("PING\r\n", 7));
+            assertEquals("+PONG\r\n", external.ask("PING\r\n", 7));
+            byItself.close();
+            gone.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void nodeThatDoesNotForwardNamesTheLeaderToNodeRedis() throws Exception {
+        try (TransportFixture served =
+                new TransportFixture(TransportFixture.options().redirect(Redirect.TRY), true)) {
+            RawSocketClient client = nodeRedis(served, "internal-ip");
+            served.transport.moveClients("localhost:7482", DEADLINE);
+            String moving = ">4\r\n$6\r\nMOVING\r\n:1\r\n:20\r\n$14\r\n127.0.0.1:7482\r\n";
+            assertEquals(moving, client.read(moving.length()));
         }
     }
 

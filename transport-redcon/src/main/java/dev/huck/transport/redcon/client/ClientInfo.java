@@ -80,6 +80,10 @@ public final class ClientInfo {
         return flags.isEmpty() ? "N" : flags;
     }
 
+    String library() {
+        return library;
+    }
+
     void library(String value) {
         library = value;
     }

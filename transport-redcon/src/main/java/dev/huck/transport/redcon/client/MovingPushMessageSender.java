@@ -1,5 +1,6 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
 import java.time.Duration;
@@ -35,10 +36,12 @@ public final class MovingPushMessageSender {
     private static final long POLL_INTERVAL_MILLIS = 20;
 
     private final ClientRegistry clients;
+    private final Redirect redirect;
     private final AtomicLong sequence = new AtomicLong();
 
-    public MovingPushMessageSender(ClientRegistry clients) {
+    public MovingPushMessageSender(ClientRegistry clients, Redirect redirect) {
         this.clients = clients;
+        this.redirect = redirect;
     }
 
     /**
@@ -54,8 +57,7 @@ public final class MovingPushMessageSender {
             HostPort name, HostPort ipAddress, Duration within, DelayScheduler scheduler) {
         long number = sequence.incrementAndGet();
         List<RespConnection> moving = clients.oldestFirst().stream()
-                .filter(client -> client.info().endpoint() != MovingEndpointType.UNWANTED
-                        && client.info().protocol() == 3)
+                .filter(client -> shouldNotify(client.info()))
                 .toList();
         for (RespConnection client : moving) {
             MovingEndpointType wanted = client.info().endpoint();
@@ -75,6 +77,20 @@ public final class MovingPushMessageSender {
         CompletableFuture<Void> gone = new CompletableFuture<>();
         awaitDisconnects(moving, System.nanoTime() + within.toNanos(), scheduler, gone);
         return gone;
+    }
+
+    /**
+     * A node that forwards may be behind a load balancer, so the client may be unable to reach the other node.
+     * node-redis would then try that node forever. It also fails on a message without an address, unless it asked for
+     * such a message. So node-redis gets no message, and reconnects to its configured address when it is disconnected.
+     */
+    private boolean shouldNotify(ClientInfo client) {
+        if (client.endpoint() == MovingEndpointType.UNWANTED || client.protocol() != 3) {
+            return false;
+        }
+        return redirect != Redirect.FORWARD
+                || client.endpoint() == MovingEndpointType.NONE
+                || !client.library().startsWith("node-redis");
     }
 
     /** Runs a task after a delay. */
