@@ -4,6 +4,7 @@ module dev.huck.client {
     requires transitive dev.huck.raft.api;
     requires static org.jspecify;
     requires io.netty.common;
+    requires io.netty.transport;
 
     // Lettuce is an automatic module, which can't declare its own requirements, so they are listed here.
     requires transitive lettuce.core;

@@ -9,13 +9,9 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
-import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -25,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A client for a cluster of Huck nodes. It finds the leader, follows leader changes, and retries the commands that are
@@ -52,7 +49,11 @@ import java.util.concurrent.CompletionStage;
  * reply. Reads at {@link dev.huck.raft.api.Consistency#LOW} may return older data than before when the client changes
  * to another node.
  *
- * <p><b>Threading.</b> Thread-safe; all threads share one connection. Returned stages are completed on the client's I/O
+ * <p><b>Blocking commands</b>, such as {@code BLPOP}, start after all earlier commands, but later commands do not wait
+ * for them: each has a connection of its own. At its timeout, a blocking command is cancelled at the node, which may
+ * take up to a second longer; a reply that arrives meanwhile is returned.
+ *
+ * <p><b>Threading.</b> Thread-safe; all threads share one connection for commands that do not block. Returned stages are completed on the client's I/O
  * thread, so dependent actions must not block.
  */
 public final class HuckClient implements Client {
@@ -62,32 +63,26 @@ public final class HuckClient implements Client {
     private final LeaderConnector nodes;
     private final EventExecutor loop;
     private final HuckClientCommandQueue queue;
+    private final BlockingConnectionPool blockingPool;
     private final Duration timeout;
     /**
      * The number of the connection whose {@code RAFT INDEX} is known to cover the commands of earlier connections too.
      */
     private volatile int syncedConnection;
+    /** The number of completed blocking commands that {@code RAFT INDEX} is known to cover. */
+    private volatile long syncedBlockingCommands;
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
-        lettuce = RedisClient.create();
-        // Turn off Lettuce's reconnects and timeouts: this client handles both, as only it knows which commands are
-        // safe to retry.
-        lettuce.setOptions(ClientOptions.builder()
-                .autoReconnect(false)
-                .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
-                .maintNotificationsConfig(MaintNotificationsConfig.disabled())
-                .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
-                .socketOptions(SocketOptions.builder()
-                        .connectTimeout(builder.seeds.get(0).getTimeout())
-                        .keepAlive(true)
-                        .build())
-                .sslOptions(builder.ssl)
-                .build());
-        ClientResources resources = lettuce.getResources();
+        ClientResources resources = ClientResources.builder()
+                .nettyCustomizer(HalfCloseHandler.INSTALLER)
+                .build();
+        lettuce = RedisClient.create(resources);
+        lettuce.setOptions(LettuceOptions.create(builder.seeds.get(0).getTimeout(), builder.ssl));
         loop = resources.eventExecutorGroup().next();
         nodes = new LeaderConnector(lettuce, builder.seeds);
-        queue = new HuckClientCommandQueue(loop, nodes);
+        blockingPool = new BlockingConnectionPool(loop, nodes);
+        queue = new HuckClientCommandQueue(loop, nodes, blockingPool);
     }
 
     /**
@@ -204,7 +199,9 @@ public final class HuckClient implements Client {
 
     private Client connection(Optional<String> leader) throws IOException {
         try {
-            return nodes.connect(leader, (node, to) -> {}).toCompletableFuture().join();
+            return nodes.connect(leader, null, (node, to) -> {})
+                    .toCompletableFuture()
+                    .join();
         } catch (CompletionException e) {
             throw new IOException(ConnectFailures.message(e), e);
         }
@@ -225,21 +222,23 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * {@inheritDoc} Asks the connected node, and blocks until it replies. After a reconnect, the index also covers the
+     * {@inheritDoc} Asks the connected node, and blocks until it replies. After a reconnect or a blocking command, the index also covers the
      * commands of other clients.
      */
     @Override
     public long lastIndex() {
+        long blockingCommands = blockingPool.completed();
         while (true) {
             int number = queue.connections();
-            if (number > 1 && number != syncedConnection) {
-                // A node tracks the index per connection. A new write raises it above every command answered on earlier
+            if ((number > 1 && number != syncedConnection) || blockingCommands > syncedBlockingCommands) {
+                // A node tracks the index per connection. A new write raises it above every command answered on other
                 // connections.
                 call("RAFT", "SESSION", "CLOSE", call("RAFT", "SESSION", "OPEN").asLong());
             }
             long index = number == 0 ? 0 : call("RAFT", "INDEX").asLong();
             if (number == queue.connections()) {
                 syncedConnection = number;
+                syncedBlockingCommands = blockingCommands;
                 return index;
             }
         }
@@ -249,7 +248,9 @@ public final class HuckClient implements Client {
     public void close() {
         if (!loop.isShuttingDown()) {
             loop.submit(queue::close).syncUninterruptibly();
+            loop.submit(blockingPool::close).syncUninterruptibly();
             lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(2));
+            lettuce.getResources().shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
 

@@ -9,11 +9,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +26,27 @@ import org.jspecify.annotations.Nullable;
  * the leader, when it transfers leadership, or when the connection ends, sending stops. Once every sent command has an
  * answer, {@link RetryPolicy} selects the commands to resend to the next node. All state belongs to one thread,
  * {@code loop}.
+ *
+ * <p>A blocking command leaves the queue for a {@link BlockingCommandRunner} once all earlier commands are completed.
  */
 final class HuckClientCommandQueue {
     private static final Answer CLOSED = ReplyClassifier.notExecuted("the client is closed");
+    private static final Answer NO_REPLY = ReplyClassifier.unknown("no reply in time");
     private static final int MAX_PENDING_COMMANDS = 100_000;
     private static final long TICK_MILLIS = 20;
     private static final long MIN_BACKOFF_MILLIS = 5;
     private static final long MAX_BACKOFF_MILLIS = 200;
     /** How often the client asks the connected node who the leader is, while that node is answering commands. */
     private static final long LEADER_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long the client waits for a node to answer a cancelled command, or to close the connection. */
+    private static final long CANCEL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventExecutor loop;
     private final LeaderConnector connector;
+    private final CommandCategories categories;
+    /** Null if this queue sends blocking commands itself. */
+    private final @Nullable BlockingCommandRunner blockingRunner;
+
     private final Deque<PendingRequest> unsent = new ArrayDeque<>();
     /** The requests that were sent on the current connection and are not yet completed, in order. */
     private final Deque<PendingRequest> sent = new ArrayDeque<>();
@@ -50,10 +62,19 @@ final class HuckClientCommandQueue {
     /** If true, the connection is closed once every sent request has an answer. */
     private boolean shouldDisconnect;
 
+    /** If true, the connection is half-closed, and is abandoned at {@link #cancelDeadline}. */
+    private boolean isCancelling;
+
+    private long cancelDeadline;
+    /** The argument of the last successful {@code SELECT}, which is repeated on each new connection. */
+    private @Nullable String database;
+
     private boolean isProbing;
     private boolean isClosed;
     /** The leader's address, as last reported by a node. */
     private Optional<String> leader = Optional.empty();
+    /** The node for the first connection attempt; null to search for the leader. */
+    private @Nullable String firstAddress;
     /** The delay before the next attempt to send or connect; 0 after a success. */
     private long backoffMillis;
 
@@ -64,9 +85,26 @@ final class HuckClientCommandQueue {
     private long lastLeaderCheckNanos = System.nanoTime();
     private @Nullable ScheduledFuture<?> tick;
 
-    HuckClientCommandQueue(EventExecutor loop, LeaderConnector connector) {
+    HuckClientCommandQueue(
+            EventExecutor loop, LeaderConnector connector, @Nullable BlockingCommandRunner blockingRunner) {
         this.loop = loop;
         this.connector = connector;
+        this.categories = connector.categories();
+        this.blockingRunner = blockingRunner;
+    }
+
+    /** Creates a queue that sends blocking commands on its own connection, first to the given node. */
+    static HuckClientCommandQueue forBlockingCommands(
+            EventExecutor loop, LeaderConnector connector, String address, @Nullable String database) {
+        HuckClientCommandQueue queue = new HuckClientCommandQueue(loop, connector, null);
+        queue.firstAddress = address;
+        queue.database = database;
+        return queue;
+    }
+
+    @Nullable
+    String database() {
+        return database;
     }
 
     /** Returns the number of connections that this queue has opened so far. */
@@ -82,7 +120,8 @@ final class HuckClientCommandQueue {
         }
     }
 
-    private void accept(PendingRequest request) {
+    /** Like {@link #add}, for callers on the queue's thread. */
+    void accept(PendingRequest request) {
         if (isClosed) {
             request.complete(CLOSED);
         } else if (unsent.size() + sent.size() >= MAX_PENDING_COMMANDS) {
@@ -101,7 +140,7 @@ final class HuckClientCommandQueue {
     void close() {
         isClosed = true;
         sent.forEach(request ->
-                request.finish(ReplyClassifier.unknown("the client was closed before the reply"), connector::isRead));
+                request.finish(ReplyClassifier.unknown("the client was closed before the reply"), categories::isRead));
         sent.clear();
         unsent.forEach(request -> request.complete(CLOSED));
         unsent.clear();
@@ -122,7 +161,16 @@ final class HuckClientCommandQueue {
             return;
         }
         while (!unsent.isEmpty()) {
-            PendingRequest request = unsent.remove();
+            PendingRequest request = unsent.element();
+            if (blockingRunner != null && request.isSingle(categories::isBlocking)) {
+                if (!sent.isEmpty() || !blockingRunner.tryStart(request, node.address(), database)) {
+                    problem = sent.isEmpty() ? "too many commands are blocked" : "earlier commands have no reply";
+                    return;
+                }
+                unsent.remove();
+                continue;
+            }
+            unsent.remove();
             if (sent.isEmpty()) {
                 lastReplyNanos = System.nanoTime();
             }
@@ -138,9 +186,12 @@ final class HuckClientCommandQueue {
         isConnecting = true;
         Optional<String> named = leader;
         leader = Optional.empty();
-        connector
-                .connect(named, (node, to) -> loop.execute(() -> onLeaderChange(node, to)))
-                .whenComplete((node, failure) -> loop.execute(() -> onConnected(node, failure)));
+        BiConsumer<NodeConnection, String> moved = (node, to) -> loop.execute(() -> onLeaderChange(node, to));
+        CompletionStage<NodeConnection> connecting = firstAddress == null
+                ? connector.connect(named, database, moved)
+                : connector.connectTo(firstAddress, database, moved);
+        firstAddress = null;
+        connecting.whenComplete((node, failure) -> loop.execute(() -> onConnected(node, failure)));
     }
 
     private void onConnected(@Nullable NodeConnection node, @Nullable Throwable failure) {
@@ -163,6 +214,7 @@ final class HuckClientCommandQueue {
     }
 
     private void disconnect() {
+        isCancelling = false;
         if (connection != null) {
             connection.close();
             connection = null;
@@ -192,6 +244,7 @@ final class HuckClientCommandQueue {
         lastReplyNanos = System.nanoTime();
         request.answer = answer;
         unansweredCount--;
+        database = request.selectedDatabase(answer.result()).orElse(database);
         if (ReplyClassifier.isRetryable(answer)) {
             isDraining = true;
             shouldDisconnect |= ReplyClassifier.isFromWrongNode(answer);
@@ -199,7 +252,8 @@ final class HuckClientCommandQueue {
             problem = ReplyClassifier.message(answer);
         } else if (answer.outcome() == Outcome.UNKNOWN) {
             isDraining = true; // The client's connection, or the node's connection to the leader, has ended.
-        } else if (backoffMillis > 0 || lastReplyNanos - lastLeaderCheckNanos > LEADER_CHECK_INTERVAL_NANOS) {
+        } else if (!isCancelling
+                && (backoffMillis > 0 || lastReplyNanos - lastLeaderCheckNanos > LEADER_CHECK_INTERVAL_NANOS)) {
             backoffMillis = 0;
             lastLeaderCheckNanos = lastReplyNanos;
             // The node may have forwarded the command to a new leader.
@@ -217,12 +271,16 @@ final class HuckClientCommandQueue {
     private void completeAnswered() {
         if (!isDraining) {
             while (!sent.isEmpty() && sent.element().answer != null) {
-                sent.remove().finish(connector::isRead);
+                sent.remove().finish(categories::isRead);
             }
+            sendQueued(); // A blocking command may have waited for these requests.
         } else if (unansweredCount == 0) {
+            if (isCancelling) {
+                finishCancelled();
+            }
             List<PendingRequest> all = new ArrayList<>(sent);
             sent.clear();
-            List<PendingRequest> again = RetryPolicy.selectRetries(all, request -> request.isRead(connector::isRead));
+            List<PendingRequest> again = RetryPolicy.selectRetries(all, request -> request.isRead(categories::isRead));
             for (int i = again.size() - 1; i >= 0; i--) {
                 unsent.addFirst(again.get(i));
             }
@@ -239,7 +297,7 @@ final class HuckClientCommandQueue {
                 backOff();
             }
             all.removeAll(new HashSet<>(again));
-            all.forEach(request -> request.finish(connector::isRead));
+            all.forEach(request -> request.finish(categories::isRead));
         }
     }
 
@@ -252,9 +310,17 @@ final class HuckClientCommandQueue {
             return request.isDone();
         });
         for (PendingRequest request : sent) {
-            if (request.isPastDeadline(now)) {
-                request.finish(ReplyClassifier.unknown("no reply in time"), connector::isRead);
+            if (!request.isPastDeadline(now)) {
+                continue;
             }
+            if (request.answer == null && request.isSingle(categories::mayWait)) {
+                cancel(now);
+            } else if (!isCancelling || !request.isSingle(categories::mayWait)) {
+                request.finish(NO_REPLY, categories::isRead);
+            }
+        }
+        if (isCancelling && now - cancelDeadline >= 0) {
+            abandonConnection(NO_REPLY);
         }
         NodeConnection node = connection;
         if (node != null
@@ -271,21 +337,56 @@ final class HuckClientCommandQueue {
     }
 
     /**
+     * Makes the node cancel a command that waits beyond its deadline, because the command would otherwise take an
+     * element that nobody receives. The request stays open, as its reply may be on its way.
+     */
+    private void cancel(long now) {
+        if (!isCancelling && connection != null) {
+            isCancelling = true;
+            cancelDeadline = now + CANCEL_TIMEOUT_NANOS;
+            isDraining = true;
+            shouldDisconnect = true;
+            connection.halfClose();
+        }
+    }
+
+    /** Completes the requests that are past their deadline, so that they are not retried. */
+    private void finishCancelled() {
+        long now = System.nanoTime();
+        for (PendingRequest request : sent) {
+            if (request.isPastDeadline(now)) {
+                Answer answer = Objects.requireNonNull(request.answer);
+                request.finish(answer.outcome() == Outcome.UNKNOWN ? NO_REPLY : answer, categories::isRead);
+            }
+        }
+    }
+
+    /**
      * Abandons the connection if the node failed the liveness probe. A slow command alone is no reason to disconnect.
      */
     private void onProbeResult(NodeConnection node, boolean isAlive) {
         isProbing = false;
-        if (node == connection && !(isAlive && node.isOpen())) {
-            for (PendingRequest request : sent) {
-                if (request.answer == null) {
-                    request.answer = ReplyClassifier.unknown(node.address() + " does not answer");
-                }
-            }
-            unansweredCount = 0;
-            isDraining = true;
-            shouldDisconnect = true;
-            completeAnswered();
+        if (node != connection) {
+            return;
         }
+        if (isAlive && node.isOpen()) {
+            lastReplyNanos = System.nanoTime();
+        } else {
+            abandonConnection(ReplyClassifier.unknown(node.address() + " does not answer"));
+        }
+    }
+
+    /** Stops waiting for the connection's replies, and disconnects. */
+    private void abandonConnection(Answer substitute) {
+        for (PendingRequest request : sent) {
+            if (request.answer == null) {
+                request.answer = substitute;
+            }
+        }
+        unansweredCount = 0;
+        isDraining = true;
+        shouldDisconnect = true;
+        completeAnswered();
     }
 
     private void stopTicking() {

@@ -1,6 +1,5 @@
 package dev.huck.client;
 
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -9,25 +8,16 @@ import io.lettuce.core.codec.StringCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the leader and connects to it. */
 final class LeaderConnector {
-    /**
-     * Read-only commands of the node itself. They are listed here because the ACL category {@code read} lacks some of
-     * them.
-     */
-    private static final Set<String> BUILT_IN_READ_COMMANDS =
-            Set.of("info", "ping", "raft|index", "raftleader", "raftpeers", "raftstate", "raftstats");
-
     private final RedisClient lettuce;
     private final NodeAddresses members;
     private final Duration connectTimeout;
@@ -36,11 +26,8 @@ final class LeaderConnector {
      * while.
      */
     private volatile String unreachable = "";
-    /**
-     * The names of the read-only commands, from the cluster's command table; a subcommand is named as in
-     * {@code object|encoding}.
-     */
-    private volatile Set<String> readCommands = BUILT_IN_READ_COMMANDS;
+
+    private final CommandCategories categories = new CommandCategories();
 
     LeaderConnector(RedisClient lettuce, List<RedisURI> seeds) {
         this.lettuce = lettuce;
@@ -53,12 +40,9 @@ final class LeaderConnector {
         return connectTimeout;
     }
 
-    /** Whether a command is read-only. False for commands that the nodes don't know. */
-    boolean isRead(Command command) {
-        String name = command.name();
-        return readCommands.contains(name)
-                || (command.count() > 0
-                        && readCommands.contains(name + "|" + command.string(0).toLowerCase(Locale.ROOT)));
+    /** The categories of the cluster's commands, which are updated with each new connection. */
+    CommandCategories categories() {
+        return categories;
     }
 
     /**
@@ -66,13 +50,35 @@ final class LeaderConnector {
      *
      * @param leader the leader's address as reported by a node; if that address is unreachable, the next attempt should
      *     pass an empty value
+     * @param database the database to select, if any
      * @param moved called with the new leader's address when the connected node transfers leadership
      */
-    CompletionStage<NodeConnection> connect(Optional<String> leader, BiConsumer<NodeConnection, String> moved) {
+    CompletionStage<NodeConnection> connect(
+            Optional<String> leader, @Nullable String database, BiConsumer<NodeConnection, String> moved) {
         if (leader.isPresent()) {
             unreachable = "";
-            return open(leader.get()).thenCompose(connection -> initializeConnection(connection, moved));
+            return connectTo(leader.get(), database, moved);
         }
+        return connectToAny(moved).thenCompose(node -> select(node, database));
+    }
+
+    /** Like {@link #connect}, but connects to the given node, whether or not that node leads. */
+    CompletionStage<NodeConnection> connectTo(
+            String address, @Nullable String database, BiConsumer<NodeConnection, String> moved) {
+        return open(address)
+                .thenCompose(node -> initializeConnection(node, moved))
+                .thenCompose(node -> select(node, database));
+    }
+
+    private CompletionStage<NodeConnection> select(NodeConnection node, @Nullable String database) {
+        if (database == null) {
+            return CompletableFuture.completedFuture(node);
+        }
+        return withTimeout(node, node.send("SELECT", database).thenApply(Result::orThrow))
+                .thenApply(selected -> node);
+    }
+
+    private CompletionStage<NodeConnection> connectToAny(BiConsumer<NodeConnection, String> moved) {
         return open(members.next()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
                 .thenCompose(named -> named.isEmpty()
                         ? CompletableFuture.completedFuture(first)
@@ -136,7 +142,7 @@ final class LeaderConnector {
     }
 
     /**
-     * Subscribes to leadership notifications, and fetches the members' addresses and the names of the read-only
+     * Subscribes to leadership notifications, and fetches the members' addresses and the categories of the
      * commands. The client also works if its user is not permitted to run these commands.
      */
     private CompletionStage<NodeConnection> initializeConnection(
@@ -150,15 +156,10 @@ final class LeaderConnector {
         });
         node.send("CLIENT", "MAINT_NOTIFICATIONS", "ON", "moving-endpoint-type", "external-ip");
         node.send("RAFTPEERS").thenAccept(this::learnPeers);
-        return withTimeout(node, node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read"))
-                .thenApply(names -> {
-                    if (names instanceof Result.Array array) {
-                        Set<String> all = new HashSet<>(BUILT_IN_READ_COMMANDS);
-                        array.elements().forEach(name -> all.add(text(name).toLowerCase(Locale.ROOT)));
-                        readCommands = Set.copyOf(all);
-                    }
-                    return node;
-                });
+        CompletionStage<Result> reads = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read");
+        CompletionStage<Result> blocking = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "blocking");
+        return withTimeout(node, reads.thenAcceptBoth(blocking, categories::update))
+                .thenApply(updated -> node);
     }
 
     /** Stores the addresses from a {@code RAFTPEERS} reply, in which addresses and roles alternate. */

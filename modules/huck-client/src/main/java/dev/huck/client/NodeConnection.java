@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A connection to one node. It never retries a command and never reconnects. */
 final class NodeConnection implements Client {
     private final StatefulRedisConnection<byte[], byte[]> wire;
     private final String address;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
     /** The read options last set on this connection. Guarded by this object's lock, as is all sending. */
     private ReadOptions readOptions = ReadOptions.DEFAULT;
 
@@ -123,6 +125,14 @@ final class NodeConnection implements Client {
         });
     }
 
+    /**
+     * Ends the sending direction. The node then cancels a blocked command and closes the connection, but a reply that
+     * is already on its way still arrives.
+     */
+    synchronized void halfClose() {
+        var unused = wire.async().dispatch(HalfCloseHandler.HALF_CLOSE, new LettuceResultOutput());
+    }
+
     /** Returns the node's index for this connection only; {@link HuckClient} also accounts for earlier connections. */
     @Override
     public long lastIndex() {
@@ -131,6 +141,8 @@ final class NodeConnection implements Client {
 
     @Override
     public void close() {
-        var unused = wire.closeAsync(); // Nothing waits for the close to finish.
+        if (!isClosed.getAndSet(true)) { // Lettuce logs a warning at a second close.
+            var unused = wire.closeAsync(); // Nothing waits for the close to finish.
+        }
     }
 }

@@ -79,6 +79,11 @@ final class PendingRequest {
         return new PendingRequest(List.copyOf(commands), true, ReadOptions.DEFAULT, deadline, false);
     }
 
+    /** Returns an equal request with a future of its own. */
+    PendingRequest copy() {
+        return new PendingRequest(commands, isTransaction, options, deadline, isSynchronous);
+    }
+
     /** Returns an error if the request contains a command that this client does not support; otherwise empty. */
     Optional<Answer> checkSupported() {
         return commands.stream()
@@ -109,6 +114,26 @@ final class PendingRequest {
     /** Whether all commands of this request are read-only. */
     boolean isRead(Predicate<Command> reads) {
         return commands.stream().allMatch(reads);
+    }
+
+    /** Whether this request is a single command that passes the test. No command blocks in a transaction. */
+    boolean isSingle(Predicate<Command> test) {
+        return !isTransaction && test.test(commands.get(0));
+    }
+
+    /** Returns the database that the request has selected, given its result; empty if it has selected none. */
+    Optional<String> selectedDatabase(Result result) {
+        List<Result> results =
+                isTransaction && result instanceof Result.Array array ? array.elements() : List.of(result);
+        for (int i = Math.min(commands.size(), results.size()) - 1; i >= 0; i--) {
+            Command command = commands.get(i);
+            if (command.name().equals("select")
+                    && command.count() == 1
+                    && !results.get(i).isError()) {
+                return Optional.of(command.string(0));
+            }
+        }
+        return Optional.empty();
     }
 
     boolean isPastDeadline(long now) {

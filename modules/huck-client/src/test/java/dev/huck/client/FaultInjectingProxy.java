@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +25,9 @@ public final class FaultInjectingProxy implements AutoCloseable {
     private final AtomicInteger lost = new AtomicInteger();
     private volatile String word = "";
     private volatile boolean isSilent;
+    private volatile boolean holdsReplies;
+    private final CompletableFuture<Void> halfClosed = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     public FaultInjectingProxy(String address) throws IOException {
         node = address.substring(address.lastIndexOf(':') + 1);
@@ -60,6 +64,11 @@ public final class FaultInjectingProxy implements AutoCloseable {
         isSilent = true;
     }
 
+    /** Delays all replies until a client has half-closed its connection. */
+    void holdRepliesUntilHalfClose() {
+        holdsReplies = true;
+    }
+
     /** Waits until all clients have disconnected. */
     void awaitDisconnect() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
@@ -90,6 +99,9 @@ public final class FaultInjectingProxy implements AutoCloseable {
                 if (isSilent) {
                     continue;
                 }
+                if (replies && holdsReplies) {
+                    halfClosed.join();
+                }
                 String text = new String(bytes, 0, n, StandardCharsets.ISO_8859_1);
                 if (replies && isAsked.get() > 0 && (text.startsWith(":") || text.contains("\r\n:"))) {
                     lost.incrementAndGet();
@@ -102,6 +114,10 @@ public final class FaultInjectingProxy implements AutoCloseable {
                 // The replacement keeps lengths valid, because both ports have five digits.
                 String passed = replies ? text.replace(node, "" + port.getLocalPort()) : text;
                 to.getOutputStream().write(passed.getBytes(StandardCharsets.ISO_8859_1));
+            }
+            if (!replies && holdsReplies) {
+                halfClosed.complete(null);
+                closed.join(); // Keeps the connection open for the replies.
             }
         }
     }
@@ -124,6 +140,8 @@ public final class FaultInjectingProxy implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        halfClosed.complete(null);
+        closed.complete(null);
         port.close();
         for (Socket client : clients) {
             client.close();

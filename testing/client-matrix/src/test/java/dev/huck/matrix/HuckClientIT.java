@@ -92,6 +92,25 @@ class HuckClientIT {
     }
 
     @Test
+    void selectedDatabaseAppliesToBlockingCommandsAndAfterAReconnect() {
+        try (HuckClient client = connect()) {
+            client.call("RPUSH", "jobs", "zero", "zero");
+            assertEquals("zero", popJob(client));
+            client.call("SELECT", 3);
+            client.call("RPUSH", "jobs", "three", "three", "three");
+            assertEquals("three", popJob(client));
+            client.ask(Command.of("CLIENT", "KILL", "ID", client.call("CLIENT", "ID").asLong(), "SKIPME", "no"))
+                    .toCompletableFuture()
+                    .join();
+            assertEquals(2, client.call("LLEN", "jobs").asLong());
+        }
+    }
+
+    private static String popJob(HuckClient client) {
+        return ((Result.Array) client.call("BLPOP", "jobs", 1)).elements().get(1).asString();
+    }
+
+    @Test
     @Tag("long")
     void clientSwitchesToTheNewLeaderWhenTheOldLeaderIsPaused() throws Exception {
         NodeProcess leader = cluster.awaitLeader();

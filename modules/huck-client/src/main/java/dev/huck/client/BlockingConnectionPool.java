@@ -1,0 +1,83 @@
+package dev.huck.client;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each blocking command a queue, and thereby a connection, of its own, so that the command delays no other
+ * command and can be cancelled alone. Idle queues are reused. All state belongs to one thread, {@code loop}.
+ */
+final class BlockingConnectionPool implements BlockingCommandRunner {
+    private static final int MAX_BUSY_CONNECTIONS = 1_000;
+    private static final int MAX_IDLE_CONNECTIONS = 32;
+
+    private final EventExecutor loop;
+    private final LeaderConnector connector;
+    private final Set<HuckClientCommandQueue> busy = new HashSet<>();
+    private final Deque<HuckClientCommandQueue> idle = new ArrayDeque<>();
+    private final AtomicLong completed = new AtomicLong();
+
+    BlockingConnectionPool(EventExecutor loop, LeaderConnector connector) {
+        this.loop = loop;
+        this.connector = connector;
+    }
+
+    /** Returns the number of commands that the pool has completed so far. May be called on any thread. */
+    long completed() {
+        return completed.get();
+    }
+
+    @Override
+    public boolean tryStart(PendingRequest request, String address, @Nullable String database) {
+        if (busy.size() >= MAX_BUSY_CONNECTIONS) {
+            return false;
+        }
+        HuckClientCommandQueue queue = acquire(address, database);
+        busy.add(queue);
+        // The queue completes a copy, so that the queue is released and counted before the caller has the answer.
+        PendingRequest copy = request.copy();
+        var unused = copy.future().thenAccept(answer -> {
+            release(queue);
+            completed.incrementAndGet();
+            request.complete(answer);
+        });
+        queue.accept(copy);
+        return true;
+    }
+
+    private HuckClientCommandQueue acquire(String address, @Nullable String database) {
+        while (!idle.isEmpty()) {
+            HuckClientCommandQueue queue = idle.pop();
+            if (Objects.equals(queue.database(), database)) {
+                return queue;
+            }
+            queue.close();
+        }
+        return HuckClientCommandQueue.forBlockingCommands(loop, connector, address, database);
+    }
+
+    private void release(HuckClientCommandQueue queue) {
+        if (busy.remove(queue)) {
+            idle.push(queue);
+            if (idle.size() > MAX_IDLE_CONNECTIONS) {
+                idle.removeLast().close();
+            }
+        }
+    }
+
+    /** Completes all blocked commands, and closes all connections. */
+    void close() {
+        List<HuckClientCommandQueue> blocked = List.copyOf(busy);
+        busy.clear();
+        blocked.forEach(HuckClientCommandQueue::close);
+        idle.forEach(HuckClientCommandQueue::close);
+        idle.clear();
+    }
+}

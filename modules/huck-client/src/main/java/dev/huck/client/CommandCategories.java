@@ -1,0 +1,85 @@
+package dev.huck.client;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which commands are read-only and which may block, from the cluster's ACL categories. A subcommand is named as
+ * in {@code object|encoding}.
+ */
+final class CommandCategories {
+    /**
+     * Read-only commands of the node itself. They are listed here because the ACL category {@code read} lacks some of
+     * them.
+     */
+    private static final Set<String> BUILT_IN_READ_COMMANDS =
+            Set.of("info", "ping", "raft|index", "raftleader", "raftpeers", "raftstate", "raftstats");
+
+    /** Assumed if the user is not permitted to list the commands. */
+    private static final Set<String> REDIS_BLOCKING_COMMANDS = Set.of(
+            "blmove",
+            "blmpop",
+            "blpop",
+            "brpop",
+            "brpoplpush",
+            "bzmpop",
+            "bzpopmax",
+            "bzpopmin",
+            "xread",
+            "xreadgroup");
+
+    private volatile Set<String> reads = Set.of();
+    /** Null until a node has listed them. */
+    private volatile @Nullable Set<String> blocking;
+
+    /** Stores a node's lists of the categories {@code read} and {@code blocking}; errors are ignored. */
+    void update(Result readNames, Result blockingNames) {
+        if (readNames instanceof Result.Array array) {
+            reads = names(array);
+        }
+        if (blockingNames instanceof Result.Array array) {
+            blocking = names(array);
+        }
+    }
+
+    private static Set<String> names(Result.Array array) {
+        Set<String> names = new HashSet<>();
+        array.elements().forEach(name -> names.add(name.asString().toLowerCase(Locale.ROOT)));
+        return names;
+    }
+
+    /** Whether a command is read-only. False for commands that the nodes don't know. */
+    boolean isRead(Command command) {
+        return contains(BUILT_IN_READ_COMMANDS, command) || contains(reads, command);
+    }
+
+    /** Whether a command is known to wait for data, if it finds none. */
+    boolean isBlocking(Command command) {
+        Set<String> listed = blocking;
+        if (!contains(listed == null ? REDIS_BLOCKING_COMMANDS : listed, command)) {
+            return false;
+        }
+        boolean isStreamRead = command.name().equals("xread") || command.name().equals("xreadgroup");
+        return !isStreamRead || IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "block"));
+    }
+
+    /**
+     * Whether a command may wait at the node without end. {@code WAIT} may, but it does not count as blocking, because
+     * it refers to the earlier writes of its connection.
+     */
+    boolean mayWait(Command command) {
+        return isBlocking(command) || command.name().equals("wait") || blocking == null;
+    }
+
+    private static boolean contains(Set<String> names, Command command) {
+        String name = command.name();
+        return names.contains(name)
+                || (command.count() > 0
+                        && names.contains(name + "|" + command.string(0).toLowerCase(Locale.ROOT)));
+    }
+}
