@@ -47,7 +47,8 @@ class GuideTest {
                 Matcher block = BLOCK.matcher(Files.readString(page));
                 while (block.find()) {
                     samples++;
-                    if (!sources.contains(plain(block.group(1)))) {
+                    // OwnProjectIT compiles the module descriptor.
+                    if (!block.group(1).startsWith("module ") && !sources.contains(plain(block.group(1)))) {
                         missing.add(page.getFileName() + ": " + block.group(1));
                     }
                 }

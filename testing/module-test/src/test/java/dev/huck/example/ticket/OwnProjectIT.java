@@ -22,9 +22,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Builds two user projects in separate folders: the README's project and a Spring Boot application. Their Maven
+ * Builds user projects in separate folders: the README's project, the guide's project and a Spring Boot application. Their Maven
  * repository starts with only Huck's artifacts, as {@code mvn install} leaves them.
  */
 @Tag("long")
@@ -74,7 +76,7 @@ class OwnProjectIT {
         run(folder, "tar", "xzf", archive.toString());
         Path sources = folder.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
         String parts = "huck-bom,raft-api,raft-core,log-segment,transport-redcon,service-http,huck-server,raft-json,"
-                + "raft-testkit";
+                + "raft-testkit,huck-client";
         maven(sources, "install", "-DskipTests", "-pl", ":" + parts.replace(",", ",:"), "-am");
         for (String part : parts.split(",")) {
             try (Stream<Path> files = Files.walk(repository.resolve("dev/huck/" + part))) {
@@ -115,10 +117,18 @@ class OwnProjectIT {
     }
 
     private static String block(String kind) throws IOException {
-        Matcher block =
-                Pattern.compile("(?s)```" + kind + "\n(.*?)```").matcher(Files.readString(ROOT.resolve("README.md")));
-        assertTrue(block.find());
-        return block.group(1);
+        return block("README.md", kind, "");
+    }
+
+    /** Returns the page's first code block of the given kind that contains the given text. */
+    private static String block(String page, String kind, String text) throws IOException {
+        return Pattern.compile("(?s)```" + kind + "\n(.*?)```")
+                .matcher(Files.readString(ROOT.resolve(page)))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Starts a node, requests a ticket, and stops the node. */
@@ -177,8 +187,28 @@ class OwnProjectIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void guideProjectRunsItsTest(boolean isModule) throws Exception {
+        String guide = "docs/guide/first-machine.md";
+        Path project = Files.createDirectory(folder.resolve(isModule ? "stock-module" : "stock"));
+        String end = "\n  </dependencies>";
+        Files.writeString(
+                project.resolve("pom.xml"), block("xml").replace(end, block(guide, "xml", "raft-testkit") + end));
+        Path sources = Files.createDirectories(project.resolve("src/main/java/dev/huck/guide"));
+        Files.writeString(sources.resolve("Stock.java"), block(guide, "java", "class Stock "));
+        Path tests = Files.createDirectories(project.resolve("src/test/java/dev/huck/guide"));
+        Files.writeString(tests.resolve("StockTest.java"), block(guide, "java", "class StockTest "));
+        if (isModule) {
+            Files.writeString(project.resolve("src/main/java/module-info.java"), block(guide, "java", "requires "));
+        }
+        maven(project, "test");
+        String report = Files.readString(project.resolve("target/surefire-reports/dev.huck.guide.StockTest.txt"));
+        assertTrue(report.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), report);
+    }
+
     @Test
-    void springBootApplicationEmbedsNode() throws Exception {
+    void springBootApplicationEmbedsNodeAndUsesHuckClient() throws Exception {
         Path project = Files.createDirectory(folder.resolve("spring"));
         Files.writeString(
                 project.resolve("pom.xml"),
@@ -201,6 +231,7 @@ class OwnProjectIT {
                     <dependency><groupId>dev.huck</groupId><artifactId>log-segment</artifactId></dependency>
                     <dependency><groupId>dev.huck</groupId><artifactId>transport-redcon</artifactId></dependency>
                     <dependency><groupId>dev.huck</groupId><artifactId>raft-json</artifactId></dependency>
+                    <dependency><groupId>dev.huck</groupId><artifactId>huck-client</artifactId></dependency>
                   </dependencies>
                 </project>
                 """
@@ -215,6 +246,7 @@ class OwnProjectIT {
                 """
                 package shop;
 
+                import dev.huck.client.HuckClient;
                 import dev.huck.json.Machines;
                 import dev.huck.raft.api.Node;
                 import java.nio.file.Path;
@@ -237,7 +269,12 @@ class OwnProjectIT {
 
                     @Bean
                     CommandLineRunner first(Node node) {
-                        return arguments -> System.out.println("sold " + node.client().send("sell").toCompletableFuture().get());
+                        return arguments -> {
+                            System.out.println("sold " + node.client().send("sell").toCompletableFuture().get());
+                            try (HuckClient remote = HuckClient.connect(node.address())) {
+                                System.out.println("sold " + remote.call("sell"));
+                            }
+                        };
                     }
 
                     public static void main(String[] arguments) {
@@ -249,5 +286,6 @@ class OwnProjectIT {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String printed = run(project, java, "-cp", "target/classes:target/dependency/*", "shop.Shop");
         assertTrue(printed.contains("sold Int[value=1]"), printed);
+        assertTrue(printed.contains("sold Int[value=2]"), printed);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,19 @@ class ReadmeTest {
                 .matcher(pom);
         while (part.find()) {
             assertTrue(bom.contains(part.group(1)), part.group(1) + " is not in the BOM");
+        }
+    }
+
+    @Test
+    void readmePomUsesTheProjectsCompilerAndSurefirePlugins() throws IOException {
+        String readme = Files.readString(README).replaceAll("\\s+", "");
+        String parent = Files.readString(PROJECT.resolve("pom.xml"));
+        for (String plugin : List.of("maven-compiler", "maven-surefire")) {
+            Matcher version =
+                    Pattern.compile("<" + plugin + "(?:-plugin)?\\.version>(.*?)<").matcher(parent);
+            assertTrue(version.find(), plugin);
+            String expected = plugin + "-plugin</artifactId><version>" + version.group(1) + "<";
+            assertTrue(readme.contains(expected), "the README's pom.xml lacks " + expected);
         }
     }
 
