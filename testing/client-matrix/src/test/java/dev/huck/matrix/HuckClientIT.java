@@ -99,7 +99,8 @@ class HuckClientIT {
             client.call("SELECT", 3);
             client.call("RPUSH", "jobs", "three", "three", "three");
             assertEquals("three", popJob(client));
-            client.ask(Command.of("CLIENT", "KILL", "ID", client.call("CLIENT", "ID").asLong(), "SKIPME", "no"))
+            client.ask(Command.of(
+                            "CLIENT", "KILL", "ID", client.call("CLIENT", "ID").asLong(), "SKIPME", "no"))
                     .toCompletableFuture()
                     .join();
             assertEquals(2, client.call("LLEN", "jobs").asLong());
@@ -107,7 +108,10 @@ class HuckClientIT {
     }
 
     private static String popJob(HuckClient client) {
-        return ((Result.Array) client.call("BLPOP", "jobs", 1)).elements().get(1).asString();
+        return ((Result.Array) client.call("BLPOP", "jobs", 1))
+                .elements()
+                .get(1)
+                .asString();
     }
 
     @Test

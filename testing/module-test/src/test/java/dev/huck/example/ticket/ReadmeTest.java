@@ -48,8 +48,8 @@ class ReadmeTest {
         String readme = Files.readString(README).replaceAll("\\s+", "");
         String parent = Files.readString(PROJECT.resolve("pom.xml"));
         for (String plugin : List.of("maven-compiler", "maven-surefire")) {
-            Matcher version =
-                    Pattern.compile("<" + plugin + "(?:-plugin)?\\.version>(.*?)<").matcher(parent);
+            Matcher version = Pattern.compile("<" + plugin + "(?:-plugin)?\\.version>(.*?)<")
+                    .matcher(parent);
             assertTrue(version.find(), plugin);
             String expected = plugin + "-plugin</artifactId><version>" + version.group(1) + "<";
             assertTrue(readme.contains(expected), "the README's pom.xml lacks " + expected);
