@@ -75,6 +75,14 @@ public interface Client extends AutoCloseable {
      */
     long lastIndex();
 
+    /**
+     * Registers an action for when the node disconnects this client, as {@code ACL DELUSER} does with the clients of a
+     * user. A call of {@link #close} does not run the action. By default, the action never runs.
+     *
+     * @param action runs at most once, on any thread, and at once if the client is already disconnected; must not block
+     */
+    default void onDisconnect(Runnable action) {}
+
     /** Closes the connection. Pending commands whose outcome is not known complete with {@code UNKNOWN}. */
     @Override
     void close();

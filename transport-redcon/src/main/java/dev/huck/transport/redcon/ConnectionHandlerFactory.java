@@ -1,5 +1,6 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.transport.redcon.client.ConnectionTakeover;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ByteConnection;
@@ -63,7 +64,19 @@ record ConnectionHandlerFactory(
                 clients,
                 largeMessageExecutor,
                 options,
-                takeover -> newServiceHandler(socket, takeover.opener(), takeover.client()));
+                takeover -> newTakeoverHandler(socket, takeover));
+    }
+
+    /**
+     * Creates the handler for a connection that a command has taken over. The connection's client is opened even if the
+     * service sends no commands, because the node disconnects a deleted user through that client.
+     */
+    private ChannelInboundHandler newTakeoverHandler(ClientSocket socket, ConnectionTakeover takeover) {
+        Function<ByteConnection, ByteHandler> opener = connection -> {
+            connection.client();
+            return takeover.opener().apply(connection);
+        };
+        return newServiceHandler(socket, opener, takeover.client());
     }
 
     /** Creates the handler for a client that speaks a protocol other than RESP. */

@@ -23,7 +23,7 @@ public interface ByteConnection {
      * order in which they are sent, and each may have its own consistency level. The client has the permissions of the
      * user {@code default} until it sends {@code AUTH user password}, and again after {@code RESET}. On a connection
      * that a command has taken over, the client starts as the user who sent that command. The client is closed together
-     * with the connection.
+     * with the connection, and the connection is closed if the client's user is deleted.
      *
      * @return the same client on every call
      */

@@ -92,7 +92,8 @@ public interface ClientConnection {
      * protocol. Bytes that the client has sent meanwhile go to the new handler.
      *
      * @param opener receives the connection and returns the new handler
-     * @param client opens {@link ByteConnection#client}, which acts as the session's user; call it once at most
+     * @param client opens {@link ByteConnection#client}, which acts as the session's user; call it once at most.
+     *     To disconnect deleted users, open it at once, and close the connection in {@link Client#onDisconnect}
      * @return false if the transport does not support takeovers; then nothing has changed
      */
     default boolean takeOver(Function<ByteConnection, ByteHandler> opener, Supplier<Client> client) {

@@ -54,6 +54,7 @@ final class NonRespConnection implements ByteConnection {
         if (opened == null) {
             opened = opener.get();
             client = opened;
+            opened.onDisconnect(this::close);
             if (closed) {
                 opened.close();
             }

@@ -50,6 +50,9 @@ public final class LocalClient implements InternalClient {
     /** Whether this client acts for a remote client, which can log in. */
     private final boolean isProxy;
 
+    /** Completed when the node disconnects this client. */
+    private final CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
+
     private volatile boolean reading = true;
     private volatile boolean closed;
 
@@ -85,6 +88,9 @@ public final class LocalClient implements InternalClient {
             context.connections().register(commands);
         }
         context.connections().registerInProcess(this, commands);
+        if (principal != null && principal.isUserDeleted()) {
+            commands.replies().abort(); // The user was deleted before this client was registered.
+        }
     }
 
     /** Creates a client for the node's internal commands, which is not counted in the client statistics. */
@@ -137,6 +143,12 @@ public final class LocalClient implements InternalClient {
     @Override
     public boolean isClosed() {
         return closed;
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes exceptionally
+    public void onDisconnect(Runnable action) {
+        disconnected.thenRun(action);
     }
 
     @Override
@@ -266,6 +278,7 @@ public final class LocalClient implements InternalClient {
         @Override
         public void close() {
             LocalClient.this.close();
+            disconnected.complete(true);
         }
     }
 }
