@@ -32,7 +32,8 @@ public interface CoordinatorFeature {
 
     /**
      * Completes a command before it is replicated, for example with a random number or the name of the client, or
-     * refuses it. Runs once, on the client's node, while the command is routed, and has no access to the state.
+     * refuses it. Runs once, on the client's node, while the command is routed, on the connection's thread. So it
+     * may read only thread-safe state, which may be stale, and only to refuse the command.
      *
      * @param caller the client that sent the command
      * @param command a command of any feature, possibly invalid

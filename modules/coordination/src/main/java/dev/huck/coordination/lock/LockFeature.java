@@ -48,6 +48,7 @@ public final class LockFeature implements CoordinatorFeature {
 
     @Override
     public Command complete(Caller caller, Command command) {
+        LockPermissions.check(caller, command, locks.sessions);
         return implicitSessions.complete(caller, command);
     }
 

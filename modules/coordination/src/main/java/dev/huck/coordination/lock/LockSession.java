@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import java.util.List;
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -31,7 +32,10 @@ final class LockSession {
     /** Whether the blocked command has been woken up by a probe and has not run yet. */
     boolean isProbed;
 
-    /** Sorted independently of the order of arrival, because snapshots do not record that order. */
+    /**
+     * Sorted independently of the order of arrival, because snapshots do not record that order. Change this set only
+     * with {@link #add} and {@link #remove}.
+     */
     final TreeSet<LockClaim> claims = new TreeSet<>(LockClaim.ORDER);
 
     final FinishedLockRequests finishedRequests = new FinishedLockRequests();
@@ -41,5 +45,18 @@ final class LockSession {
         this.label = label;
         this.ttl = ttl;
         this.isImplicit = isImplicit;
+    }
+
+    synchronized void add(LockClaim claim) {
+        claims.add(claim);
+    }
+
+    synchronized void remove(LockClaim claim) {
+        claims.remove(claim);
+    }
+
+    /** Returns the primitives that this session holds or waits for. Thread-safe. */
+    synchronized List<SynchronizationPrimitive> claimedPrimitives() {
+        return claims.stream().map(claim -> claim.primitive).toList();
     }
 }

@@ -1,9 +1,9 @@
 package dev.huck.coordination.lock;
 
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class LockSessionIndex {
     static final int MAX_SESSIONS = 100_000;
 
-    private final TreeMap<UUID, LockSession> byId = new TreeMap<>();
+    /** Concurrent, because {@link LockPermissions} finds sessions on the threads of connections. */
+    private final ConcurrentSkipListMap<UUID, LockSession> byId = new ConcurrentSkipListMap<>();
+
     private final TreeSet<LockSession> byDeadline = new TreeSet<>(LockSession.BY_DEADLINE);
 
     void add(LockSession session, long deadline) {

@@ -138,7 +138,7 @@ final class LockState {
         SynchronizationPrimitive primitive = claim.primitive;
         primitives.putIfAbsent(primitive.path, primitive);
         claim.requests.add(request);
-        claim.session.claims.add(claim);
+        claim.session.add(claim);
         claims++;
         primitive.enqueue(claim);
         grantWaiting(primitive);
@@ -210,7 +210,7 @@ final class LockState {
         SynchronizationPrimitive primitive = claim.primitive;
         claimsWithTimeout.remove(claim);
         primitive.remove(claim);
-        claim.session.claims.remove(claim);
+        claim.session.remove(claim);
         claims--;
         for (long request : claim.requests) {
             recordFinished(
@@ -304,7 +304,7 @@ final class LockState {
 
     /** Adds a claim that was read from a snapshot. */
     void restore(LockClaim claim) {
-        claim.session.claims.add(claim);
+        claim.session.add(claim);
         claims++;
         if (claim.isGranted()) {
             claim.primitive.grant(claim, claim.token);

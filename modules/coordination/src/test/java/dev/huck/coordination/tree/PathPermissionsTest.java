@@ -1,5 +1,6 @@
 package dev.huck.coordination.tree;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -18,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a user whose ACL rules allow only the paths under /app. */
 class PathPermissionsTest {
+    private static final String OWN_SESSION = "00000000-0000-0000-0000-000000000001";
+    private static final String OTHER_SESSION = "00000000-0000-0000-0000-000000000002";
+
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
 
@@ -29,6 +33,11 @@ class PathPermissionsTest {
                         NODE.send("ACL", "SETUSER", "app", "on", ">secret", "~/app", "~/app/*", "+@all")));
         NODE.send("KEY", "PUT", "/app/colour", "red");
         NODE.send("KEY", "PUT", "/other", "1");
+        for (String session : List.of(OWN_SESSION, OTHER_SESSION)) {
+            NODE.send("SESSION", "OPEN", "TTL", 3600, "ID", session).orThrow();
+            NODE.send("LOCK", "ACQUIRE", "/app/shared", "SHARED", "SESSION", session).orThrow();
+        }
+        NODE.send("ELECTION", "CAMPAIGN", "/other/leader", "me", "SESSION", OTHER_SESSION).orThrow();
     }
 
     @ParameterizedTest
@@ -44,6 +53,18 @@ class PathPermissionsTest {
         "CAS THEN DELETE /other, NOPERM",
         "CAS /other 0 THEN BLOB PUT /app/colour blue, NOPERM",
         "CAS /app MISSING THEN DELETE /app, CONFLICT",
+        "LOCK LIST, NOPERM",
+        "LOCK LIST /other, NOPERM",
+        "LOCK LIST /app, NOPERM",
+        "LOCK LIST /app/, [[path",
+        "ELECTION LIST, NOPERM",
+        "SEMAPHORE LIST /, NOPERM",
+        "BARRIER LIST, NOPERM",
+        "SESSION LIST, NOPERM",
+        "SESSION GET " + OTHER_SESSION + ", NOPERM",
+        "SESSION CLOSE " + OTHER_SESSION + ", NOPERM",
+        "SESSION GET " + OWN_SESSION + ", [session",
+        "SESSION CLOSE " + OWN_SESSION + ", 1",
     })
     void everyCommandEnforcesTheUsersPathPatterns(String command, String reply) throws IOException {
         String address = NODE.node(0).address();

@@ -1,0 +1,74 @@
+package dev.huck.coordination.lock;
+
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+
+/**
+ * Applies a user's ACL key patterns to the commands that reach paths which they do not name: the lists, and the
+ * commands that show or close a session. Runs while a command is routed, so the log is the same for all users.
+ */
+final class LockPermissions {
+    private LockPermissions() {}
+
+    /**
+     * Checks a command of any feature.
+     *
+     * @throws CommandException if the command would reach a path that the caller may not use
+     */
+    static void check(Caller caller, Command command, LockSessionIndex sessions) {
+        switch (command.name()) {
+            case "lock", "election", "semaphore", "barrier" -> {
+                if (command.count() > 0 && command.count() <= 2 && command.is(0, "LIST")) {
+                    requireAllWithPrefix(caller, command.name(), command.count() == 1 ? "/" : command.string(1));
+                }
+            }
+            case "session" -> {
+                if (command.count() == 1 && command.is(0, "LIST")) {
+                    requireAllWithPrefix(caller, "lock", "/");
+                } else if (command.count() == 2 && (command.is(0, "GET") || command.is(0, "CLOSE"))) {
+                    requireClaimedPaths(caller, command, sessions);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Also checks a longer prefix, because the right to {@code /shop} does not include {@code /shopping}. */
+    private static void requireAllWithPrefix(Caller caller, String name, String prefix) {
+        if (!may(caller, Command.of(name, "list", prefix)) || !may(caller, Command.of(name, "list", prefix + "*/*"))) {
+            throw new CommandException("NOPERM this user may not run '" + name + "|list' on all paths that begin with "
+                    + prefix + ": give it a prefix that a key pattern of the user covers, such as /shop/ for ~/shop/*");
+        }
+    }
+
+    private static void requireClaimedPaths(Caller caller, Command command, LockSessionIndex sessions) {
+        LockSession session = caller.limitedUser() == null ? null : sessions.find(LockArguments.session(command, 1));
+        if (session == null) {
+            return;
+        }
+        boolean isRead = command.is(0, "GET");
+        for (SynchronizationPrimitive primitive : session.claimedPrimitives()) {
+            Command acquire = acquire(primitive);
+            boolean mayRead = isRead && may(caller, Command.of(acquire.name(), "get", primitive.path));
+            if (!mayRead && !may(caller, acquire)) {
+                throw new CommandException("NOPERM this session holds or waits for a path that this user may not use");
+            }
+        }
+    }
+
+    /** Returns a command that needs the same permissions as a claim on the primitive. */
+    private static Command acquire(SynchronizationPrimitive primitive) {
+        return switch (primitive.kind) {
+            case LOCK -> Command.of("lock", "acquire", primitive.path);
+            case ELECTION -> Command.of("election", "campaign", primitive.path, "");
+            case SEMAPHORE -> Command.of("semaphore", "acquire", primitive.path);
+            case BARRIER -> Command.of("barrier", "await", primitive.path, 1);
+            case DOUBLE_BARRIER -> Command.of("barrier", "enter", primitive.path, 1);
+        };
+    }
+
+    private static boolean may(Caller caller, Command command) {
+        return caller.refusal(command) == null;
+    }
+}
