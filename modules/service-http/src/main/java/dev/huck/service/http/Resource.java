@@ -61,4 +61,14 @@ public interface Resource {
     default boolean isOpen() {
         return false;
     }
+
+    /**
+     * Whether read-only requests are answered whatever their {@code Origin} header says. This suits files without
+     * data, such as scripts: behind a proxy, even the node's own page may seem to have another origin.
+     *
+     * @return false by default
+     */
+    default boolean allowsAnyOrigin() {
+        return false;
+    }
 }

@@ -81,4 +81,9 @@ final class StaticFileResource implements Resource {
     public boolean isOpen() {
         return true;
     }
+
+    @Override
+    public boolean allowsAnyOrigin() {
+        return true;
+    }
 }

@@ -1,5 +1,9 @@
 package dev.huck.service.http.server;
 
+import java.util.Locale;
+import java.time.format.DateTimeFormatter;
+import java.time.ZoneOffset;
+import java.time.Instant;
 import dev.huck.service.http.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpCodec {
     private static final int MAX_REQUEST_LINE_BYTES = 4 << 10;
     private static final int MAX_HEADER_BYTES = 8 << 10;
+    /** The JDK's RFC 1123 format omits the day's leading zero, which HTTP requires. */
+    private static final DateTimeFormatter HTTP_DATE =
+            DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
 
     private final EmbeddedChannel channel = new EmbeddedChannel(
             new HttpRequestDecoder(new HttpDecoderConfig()
@@ -58,7 +65,10 @@ final class HttpCodec {
                 HttpResponseStatus.valueOf(reply.status()),
                 isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reply.body()));
         response.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store").set("x-content-type-options", "nosniff");
-        if (reply.source() == null && reply.status() != HttpResponseStatus.NO_CONTENT.code()) {
+        response.headers().set(HttpHeaderNames.DATE, HTTP_DATE.format(Instant.now()));
+        if (reply.source() == null
+                && reply.status() != HttpResponseStatus.NO_CONTENT.code()
+                && reply.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
             response.headers().set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length);
         }
         reply.headers().forEach((name, value) -> response.headers().set(name, value));

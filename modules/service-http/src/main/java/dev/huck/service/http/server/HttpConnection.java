@@ -34,10 +34,14 @@ final class HttpConnection implements ByteHandler {
      */
     private static final int IDLE_TIMEOUT_FACTOR = 12;
 
+    /** An upload may take any time, as long as this many bytes arrive within each request timeout. */
+    private static final int MIN_UPLOAD_PROGRESS_BYTES = 4 << 10;
+
     private final ByteConnection connection;
     private final HttpRouter resources;
     private final HttpAuthenticator authenticator;
     private final long requestTimeout;
+    private final TimeoutScheduler scheduler;
     private final HttpCodec codec = new HttpCodec();
 
     /** The request whose body is arriving; null if there is none. */
@@ -46,8 +50,11 @@ final class HttpConnection implements ByteHandler {
     /** The producer of the current streaming response; null if there is none. */
     private @Nullable StreamSource source;
 
-    /** Counts the completely received requests, so that the timeout check can see progress. */
-    private long completedRequests;
+    /** Whether a request's headers or the end of its body have arrived since the last timeout check. */
+    private boolean hasProgressed;
+
+    /** The body bytes that have arrived since the last timeout check. */
+    private long recentBodyBytes;
 
     private boolean isBusy;
     private boolean isClosed;
@@ -58,32 +65,37 @@ final class HttpConnection implements ByteHandler {
      * @param requestTimeout how long the client may take to send its first request
      */
     HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout) {
+        this(connection, resources, requestTimeout, (millis, check) -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(check));
+    }
+
+    /** Runs a timeout check after a delay. Tests run the checks by hand. */
+    interface TimeoutScheduler {
+        void schedule(long millis, Runnable check);
+    }
+
+    HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout, TimeoutScheduler scheduler) {
+        this.scheduler = scheduler;
         this.connection = connection;
         this.resources = resources;
         this.authenticator = new HttpAuthenticator(connection);
         this.requestTimeout = requestTimeout.toMillis();
-        scheduleTimeout(this.requestTimeout);
+        scheduler.schedule(this.requestTimeout, this::checkTimeout);
     }
 
-    /**
-     * Closes the connection unless a request is completed within the given time, so that partial requests can't use up
-     * connection slots.
-     */
-    private void scheduleTimeout(long millis) {
-        long before = completedRequests;
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> checkTimeout(before));
-    }
-
-    private synchronized void checkTimeout(long before) {
+    /** Closes the connection unless the client has made progress, so that partial requests can't use up connection slots. */
+    private synchronized void checkTimeout() {
         if (isClosed || source != null) {
             return;
         }
-        if (completedRequests == before && !isBusy) {
+        if (hasProgressed || isBusy || recentBodyBytes >= MIN_UPLOAD_PROGRESS_BYTES) {
+            hasProgressed = false;
+            recentBodyBytes = 0;
+            scheduler.schedule(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout, this::checkTimeout);
+        } else if (pendingRequest != null) {
+            refuse(pendingRequest.head(), Response.text(408, "the request's body arrived too slowly; nothing was done"));
+        } else {
             connection.close();
             end();
-        } else {
-            scheduleTimeout(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout);
         }
     }
 
@@ -140,17 +152,19 @@ final class HttpConnection implements ByteHandler {
 
     private void handlePart(Object part) {
         if (part instanceof HttpRequest head) {
+            hasProgressed = true;
             handleHeaders(head);
         }
         IncomingHttpRequest current = pendingRequest;
         if (part instanceof HttpContent content && current != null) {
+            recentBodyBytes += content.content().readableBytes();
             if (content.decoderResult().isFailure()) {
                 refuse(current.head(), Response.text(400, "the request's body is not valid"));
             } else if (!current.appendBody(content.content())) {
                 refuse(current.head(), tooLong(current.resource()));
             } else if (part instanceof LastHttpContent) {
                 pendingRequest = null;
-                completedRequests++;
+                hasProgressed = true;
                 current.complete();
                 whenDone(answer(current), answer -> finish(current, answer));
             }
@@ -167,6 +181,10 @@ final class HttpConnection implements ByteHandler {
             refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
             return;
         }
+        if (!head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).stream().allMatch("chunked"::equalsIgnoreCase)) {
+            refuse(head, Response.text(501, "the only Transfer-Encoding that this node understands is chunked"));
+            return;
+        }
         IncomingHttpRequest begun;
         try {
             begun = new IncomingHttpRequest(connection, head, resources);
@@ -175,7 +193,7 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         Resource resource = begun.resource();
-        Response refusal = OriginCheck.refusal(head.headers(), connection, resource.changes(begun.method()));
+        Response refusal = OriginCheck.refusal(begun, connection);
         if (refusal != null) {
             refuse(head, refusal);
             return;

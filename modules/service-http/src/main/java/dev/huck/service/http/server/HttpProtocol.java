@@ -1,5 +1,6 @@
 package dev.huck.service.http.server;
 
+import java.util.regex.Matcher;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.Protocol;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Redis command.
  */
 public final class HttpProtocol implements Protocol {
-    private static final Pattern REQUEST_PREFIX = Pattern.compile("[A-Z]{3,7} /");
-    private static final int MAX_PREFIX_LENGTH = 9;
-    private static final Pattern REQUEST_LINE = Pattern.compile("[A-Z]{3,7} /[^ ]* HTTP/1\\.[01]\r?");
+    private static final String METHOD_AND_TARGET_START = "[A-Z]{3,7} (?:/|(?i:https?)://)";
+    private static final Pattern REQUEST_PREFIX = Pattern.compile(METHOD_AND_TARGET_START);
+    private static final Pattern REQUEST_LINE = Pattern.compile(METHOD_AND_TARGET_START + "[^ ]* HTTP/1\\.[01]\r?");
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,18 +39,8 @@ public final class HttpProtocol implements Protocol {
         if (end >= 0) {
             return REQUEST_LINE.matcher(text.substring(0, end)).matches() ? Match.YES : Match.NO;
         }
-        boolean begins = REQUEST_PREFIX.matcher(text).lookingAt()
-                || (text.length() < MAX_PREFIX_LENGTH && mayBeRequestPrefix(text));
-        return begins ? Match.UNDECIDED : Match.NO;
-    }
-
-    private static boolean mayBeRequestPrefix(String text) {
-        int letters = 0;
-        while (letters < text.length() && text.charAt(letters) >= 'A' && text.charAt(letters) <= 'Z') {
-            letters++;
-        }
-        return letters == text.length()
-                || (letters >= 3 && text.substring(letters).equals(" "));
+        Matcher prefix = REQUEST_PREFIX.matcher(text);
+        return prefix.lookingAt() || prefix.hitEnd() ? Match.UNDECIDED : Match.NO;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.huck.service.http.server;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
@@ -26,6 +28,8 @@ import java.util.concurrent.CompletionStage;
 final class IncomingHttpRequest implements Request {
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final int MAX_PARAMETERS = 1_000;
+    /** A target as clients send it to proxies. Its host replaces the Host header (RFC 9112, section 3.2.2). */
+    private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?is)https?://([^/?]++)/?(.*)");
 
     private final ByteConnection connection;
     private final HttpRequest head;
@@ -43,6 +47,11 @@ final class IncomingHttpRequest implements Request {
     IncomingHttpRequest(ByteConnection connection, HttpRequest head, HttpRouter resources) {
         this.connection = connection;
         this.head = head;
+        Matcher absolute = ABSOLUTE_TARGET.matcher(head.uri());
+        if (absolute.matches()) {
+            head.headers().set(HttpHeaderNames.HOST, absolute.group(1));
+            head.setUri("/" + absolute.group(2));
+        }
         QueryStringDecoder uri = decoder(head.uri(), true);
         this.path = utf8(uri.path());
         this.query = utf8(uri.parameters());

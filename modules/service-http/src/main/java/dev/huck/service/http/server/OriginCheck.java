@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refuses requests that a web page of another site makes a visitor's browser send. Three headers reveal such requests.
  * {@code Origin} names the other site. After DNS rebinding the origin matches, but {@code Host} has a name that is not
- * the node's. Images and links send no origin, but {@code Sec-Fetch-Site} says that they come from another site.
+ * the node's. Images, frames and links send no origin, but {@code Sec-Fetch-Site} says that they come from another site.
+ * Browsers send that header only over HTTPS and to loopback; elsewhere, {@code Referer} must name the node.
  */
 final class OriginCheck {
-    private static final Response CROSS_SITE_REFUSAL = Response.text(403, "pages of other sites may not use this node");
+    private static final Response CROSS_SITE_REFUSAL = Response.text(403, "pages of other sites may not use this node. A proxy must pass on the browser's Host header"
+            + " (nginx: proxy_set_header Host $http_host)");
 
     /**
      * This system property lists more host names of the node, such as a load balancer's. The environment variable below
@@ -26,21 +28,25 @@ final class OriginCheck {
 
     private static final String HOST_NAMES_VARIABLE = "HUCK_HTTP_NAMES";
 
+    private static final String FETCH_SITE = "sec-fetch-site";
+
     private OriginCheck() {}
 
     /**
-     * Returns the response that refuses a request, or null if the request is allowed.
-     *
-     * @param modifiesState whether the request modifies state; read-only requests may come from a link on another site
+     * Returns the response that refuses a request, or null if the request is allowed. Read-only requests may come from a
+     * link on another site.
      */
-    static @Nullable Response refusal(HttpHeaders headers, ByteConnection connection, boolean modifiesState) {
+    static @Nullable Response refusal(IncomingHttpRequest request, ByteConnection connection) {
+        HttpHeaders headers = request.head().headers();
+        boolean modifiesState = request.resource().changes(request.method());
         String host = headers.get(HttpHeaderNames.HOST, "");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
-        if (origin != null && !isOriginOf(host, origin) && (modifiesState || !isMember(origin, connection))) {
+        // The browser's own comparison also holds behind a proxy that replaces the Host header.
+        boolean isSameOrigin = "same-origin".equals(headers.get(FETCH_SITE));
+        if (origin != null && !isSameOrigin && !isOriginOf(host, origin) && (modifiesState || !mayRead(origin, request, connection))) {
             return CROSS_SITE_REFUSAL;
         }
-        String fetchSite = headers.get("sec-fetch-site", "none");
-        if (modifiesState && !fetchSite.equals("none") && !fetchSite.equals("same-origin")) {
+        if (modifiesState && mayComeFromAnotherSite(headers, host)) {
             return CROSS_SITE_REFUSAL;
         }
         // Browsers always send a Host header; simple health checks may omit it.
@@ -52,6 +58,32 @@ final class OriginCheck {
                             + HOST_NAMES_VARIABLE);
         }
         return null;
+    }
+
+    private static boolean mayRead(String origin, IncomingHttpRequest request, ByteConnection connection) {
+        return request.resource().allowsAnyOrigin() || isMember(origin, connection);
+    }
+
+    /** Whether another site may have caused a request that has no foreign origin. */
+    private static boolean mayComeFromAnotherSite(HttpHeaders headers, String host) {
+        String fetchSite = headers.get(FETCH_SITE);
+        if (fetchSite != null) {
+            return !fetchSite.equals("none") && !fetchSite.equals("same-origin");
+        }
+        // A page can suppress the Referer header, so a missing one counts as foreign.
+        String referer = headers.get(HttpHeaderNames.REFERER, "");
+        return !headers.contains(HttpHeaderNames.ORIGIN)
+                && isBrowser(headers)
+                && !referer.startsWith("http://" + host + "/");
+    }
+
+    /**
+     * Whether a request has two headers that a page can't remove without sending its origin. One is not enough:
+     * PowerShell also calls itself Mozilla, and Node.js also sends a language.
+     */
+    private static boolean isBrowser(HttpHeaders headers) {
+        return headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")
+                && headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE);
     }
 
     private static boolean isOriginOf(String host, String origin) {

@@ -8,9 +8,12 @@ export class Denied extends Error {}
 /** An administrative action was definitely not performed. */
 export class Refused extends Error {}
 
+/** The URL of the node that served the page, with a proxy's path prefix and without a final slash. */
+const HOME = new URL('..', import.meta.url).href.slice(0, -1);
+
 export class Source {
-  home = location.origin;
-  at = location.origin;
+  home = HOME;
+  at = HOME;
   authorization = null;
   mayChange = null; // the actions that the user may perform; known after the first response
   members = [];
@@ -70,7 +73,8 @@ export class Source {
     if (this.isProbingHome) return;
     this.isProbingHome = true;
     try {
-      await this.#fetch(`${this.home}/page/cluster?after=${Number.MAX_SAFE_INTEGER}`, POLL_TIMEOUT_MILLIS);
+      const response = await this.#fetch(`${this.home}/page/cluster?after=${Number.MAX_SAFE_INTEGER}`, POLL_TIMEOUT_MILLIS);
+      if (response.status >= 500) return; // A proxy has answered in place of the node.
       this.at = this.home;
       this.events = [];
     } catch {

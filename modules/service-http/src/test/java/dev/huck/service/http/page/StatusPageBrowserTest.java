@@ -177,6 +177,20 @@ class StatusPageBrowserTest {
         browser.saveScreenshot(SCREENSHOTS.resolve("gone.png"));
     }
 
+    @Test
+    void pageWorksBelowAPathPrefixOfAProxyThatReplacesTheHost() throws IOException {
+        start();
+        try (PathPrefixProxy proxy = new PathPrefixProxy("/huck/", address(cluster.leader()))) {
+            browser.open(proxy.url());
+            browser.awaitText("#detail", "all 3 members are responding");
+            browser.awaitText("#add", "Add");
+            browser.click("#add");
+            browser.evaluate("document.querySelector('#address').value = 'no address'");
+            browser.click("#choices button");
+            browser.awaitText("#outcome", "Not done: ERR invalid address");
+        }
+    }
+
     private void logIn(String user, String secret) {
         browser.evaluate("document.querySelector('#user').value = '" + user + "'");
         browser.evaluate("document.querySelector('#password').value = '" + secret + "'");

@@ -1,5 +1,7 @@
 package dev.huck.service.http.server;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,6 +79,23 @@ class HttpConnectionTest {
         assertEquals("closed", connection.next());
         http.received(bytes("a||"));
         assertTrue(connection.output.isEmpty());
+    }
+
+    @Test
+    void uploadContinuesWhileItMakesProgressAndGetsStatus408WhenItStalls() throws Exception {
+        Queue<Runnable> timeouts = new ArrayDeque<>();
+        HttpConnection http =
+                new HttpConnection(connection, resources, LONG_TIMEOUT, (millis, check) -> timeouts.add(check));
+        http.received(bytes("PUT /x HTTP/1.1|Content-Length: 60000||"));
+        for (int i = 0; i < 5; i++) {
+            http.received(bytes("x".repeat(5_000)));
+            timeouts.remove().run();
+        }
+        assertTrue(connection.output.isEmpty());
+        http.received(bytes("x"));
+        timeouts.remove().run();
+        assertTrue(connection.next().startsWith("HTTP/1.1 408 "));
+        assertEquals("closed", connection.next());
     }
 
     @Test

@@ -144,6 +144,23 @@ class HttpResourceApiTest {
                 "links may lead here");
     }
 
+    /** Without TLS, browsers send no Sec-Fetch-Site, and frames, images and scripts send no Origin either. */
+    @ParameterizedTest
+    @CsvSource({
+        "Mozilla/5.0, Accept-Language: en|Referer: http://other.test/, 403",
+        "Mozilla/5.0, Accept-Language: en|Referer: http://a.other.test/, 403",
+        "Mozilla/5.0, Accept-Language: en, 403",
+        "Mozilla/5.0, Accept-Language: en|Referer: http://a/page, 401",
+        "Mozilla/5.0, Accept-Language: en|Origin: http://a, 401",
+        "Mozilla/5.0 PowerShell/7.4, Accept: */*, 401",
+        "Java/17, Accept: text/html, 401",
+        "node, Accept-Language: *, 401",
+    })
+    void browserMustShowThatAModifyingGetComesFromTheNodesOwnPage(String agent, String headers, String expected)
+            throws Exception {
+        assertEquals(expected, status(served.exchange(closingRequest("GET /count", "User-Agent: " + agent, headers))));
+    }
+
     @Test
     void optionsAndHeadAreAnsweredAutomatically() throws Exception {
         String options = served.exchange(closingRequest("OPTIONS /echo"));

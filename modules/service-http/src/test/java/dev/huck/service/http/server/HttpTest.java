@@ -65,6 +65,7 @@ class HttpTest {
         assertStatus(200, ready);
         assertTrue(body(ready).contains("\n[+] leader: " + served.node.address() + "\n"), ready);
         assertFalse(body(served.get("/readyz?noleader")).contains("leader"));
+        assertTrue(body(served.get("/readyz?noleader=false")).contains("leader"));
     }
 
     @Test
@@ -115,6 +116,39 @@ class HttpTest {
         assertStatus(403, served.get("/metrics", "Origin: http://evil.example"));
         assertStatus(403, served.get("/metrics", "Origin: null"));
         assertStatus(200, served.get("/metrics", "Origin: http://127.0.0.1"));
+    }
+
+    @Test
+    void absoluteTargetNamesTheHostAndThePath() throws Exception {
+        String rest = " HTTP/1.1|Host: a|Connection: close||";
+        assertTrue(body(served.exchange("GET http://127.0.0.1:1/livez?x" + rest)).startsWith("alive"));
+        assertStatus(200, served.exchange("GET HTTP://localhost" + rest));
+        assertStatus(421, served.exchange("GET http://evil.example/livez" + rest));
+    }
+
+    @Test
+    void responseHasADate() throws Exception {
+        String answer = served.get("/livez");
+        assertTrue(answer.matches("(?s).*\r\ndate: \\w{3}, \\d\\d \\w{3} \\d{4} [\\d:]{8} GMT\r\n.*"), answer);
+    }
+
+    @Test
+    void transferCodingOtherThanChunkedIsRefused() throws Exception {
+        assertStatus(
+                501,
+                served.exchange("PUT /echo HTTP/1.1|Host: a|Connection: close|Transfer-Encoding: gzip, chunked||0||"));
+    }
+
+    /** By default, nginx replaces the Host header with the address of the node. */
+    @Test
+    void pageWorksBehindAProxyThatReplacesTheHost() throws Exception {
+        assertStatus(200, served.get("/page/main.js", "Origin: http://dashboard"));
+        assertStatus(200, served.get("/page/cluster", "Origin: https://dashboard|Sec-Fetch-Site: same-origin"));
+        String change = "POST /page/change HTTP/1.0|Host: upstream|Origin: http://dashboard|";
+        assertTrue(served.exchange(change + "Sec-Fetch-Site: same-origin||").contains("send a form"));
+        String refused = served.exchange(change + "|");
+        assertStatus(403, refused);
+        assertTrue(refused.contains("proxy_set_header Host $http_host"), refused);
     }
 
     @Test
