@@ -1,11 +1,11 @@
 package dev.huck.coordination.http;
 
+import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.service.http.Request;
-import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
 import dev.huck.service.http.Stream;
 import dev.huck.service.http.StreamSource;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /**
  * Streams the changes of a key as server-sent events, starting now or after the last change that the client has seen.
  */
-final class ChangeStreamResource implements Resource {
+final class ChangeStreamResource {
     private static final String UNAVAILABLE_MESSAGE =
             "this node can't tell what has changed; try again, or on another node";
 
@@ -27,9 +27,7 @@ final class ChangeStreamResource implements Resource {
         this.changes = changes;
     }
 
-    @Override
-    public CompletionStage<Response> answer(Request request) {
-        String after = request.query("after").orElse(null);
+    CompletionStage<Response> answer(Request request, boolean withChildren, @Nullable String after) {
         // A reconnecting browser repeats its original URL, and sends its real position in the Last-Event-ID header.
         String last = request.header("last-event-id").orElse(after);
         if (last != null && !last.matches("\\d{1,18}")) {
@@ -37,7 +35,7 @@ final class ChangeStreamResource implements Resource {
         }
         // A user who may not read the key may not read its changes.
         Command newest = TreeChangeBroadcaster.newest(
-                KeysHttpResource.path(request), KeysHttpResource.isTrue(request, "children"));
+                KeysHttpResource.path(request), withChildren);
         return request.client().send(ReadOptions.at(Consistency.LOW), newest).thenCompose(result -> {
             Answer answer = Answer.of(result);
             TreeChangesReply window = TreeChangesReply.of(answer);
@@ -48,12 +46,12 @@ final class ChangeStreamResource implements Resource {
                                 : unavailable(request));
             }
             return last == null
-                    ? CompletableFuture.completedFuture(open(request, window.newest()))
-                    : after(request, Long.parseLong(last));
+                    ? CompletableFuture.completedFuture(open(request, withChildren, window.newest()))
+                    : after(request, withChildren, Long.parseLong(last));
         });
     }
 
-    private CompletionStage<Response> after(Request request, long last) {
+    private CompletionStage<Response> after(Request request, boolean withChildren, long last) {
         return changes.find(last).thenApply(window -> {
             if (window == null) {
                 return unavailable(request);
@@ -62,13 +60,13 @@ final class ChangeStreamResource implements Resource {
             if (window.isGone() || last > window.newest()) {
                 return gone(request, last);
             }
-            return open(request, last);
+            return open(request, withChildren, last);
         });
     }
 
-    private Response open(Request request, long position) {
+    private Response open(Request request, boolean withChildren, long position) {
         TreeChangeSubscriber reader = new TreeChangeSubscriber(
-                changes, KeysHttpResource.path(request), KeysHttpResource.isTrue(request, "children"), position);
+                changes, KeysHttpResource.path(request), withChildren, position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 

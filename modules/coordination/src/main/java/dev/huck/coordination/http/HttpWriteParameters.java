@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import dev.huck.service.http.Response;
 import dev.huck.raft.api.internal.Texts;
 import dev.huck.service.http.Request;
 import java.nio.charset.StandardCharsets;
@@ -57,10 +58,29 @@ final class HttpWriteParameters {
         }
     }
 
+    /** Returns the response that refuses a body whose bytes are not the value or form that the client means. */
+    static Optional<Response> unsupportedBody(Request request) {
+        if (!request.header("content-encoding").orElse("").matches("(?i)(identity)?")) {
+            return Optional.of(Response.text(415, "send the body without a Content-Encoding; nothing was changed")
+                    .with("accept-encoding", "identity"));
+        }
+        if (hasType(request, "multipart/form-data")) {
+            return Optional.of(Response.text(
+                    415,
+                    "multipart forms are not understood, and nothing was changed: send a URL-encoded form"
+                            + " (curl --data-urlencode value=…), or the value as the body with its Content-Type"));
+        }
+        return request.header("content-range")
+                .map(range -> Response.text(400, "send the whole value, without Content-Range; nothing was changed"));
+    }
+
     /** Whether the request's content type is that of a URL-encoded form. */
     static boolean isForm(Request request) {
-        String type = request.header("content-type").orElse("");
-        return type.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded");
+        return hasType(request, "application/x-www-form-urlencoded");
+    }
+
+    private static boolean hasType(Request request, String type) {
+        return request.header("content-type").orElse("").toLowerCase(Locale.ROOT).startsWith(type);
     }
 
     Optional<byte[]> bytes(String name) {

@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import java.util.Locale;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -50,32 +51,45 @@ final class KeysHttpResource implements Resource {
     @Override
     public CompletionStage<Response> answer(Request request) {
         try {
-            return switch (request.method()) {
-                case "GET" -> isTrue(request, "stream") ? streams.answer(request) : get(request);
-                case "DELETE" -> delete(request);
-                default -> put(request);
-            };
+            if (request.method().equals("GET")) {
+                return read(request);
+            }
+        Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
+        }
+            return request.method().equals("DELETE") ? delete(request) : put(request);
         } catch (IllegalArgumentException e) {
             return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
-    static boolean isTrue(Request request, String name) {
-        return request.query(name).orElse("").equals("true");
+    private CompletionStage<Response> read(Request request) {
+        HttpReadParameters given = HttpReadParameters.of(request, "children", "stream", "after", "role");
+        boolean withChildren = given.isTrue("children");
+        // Tansu answers from the local, possibly stale state by default. Here the client must ask for that.
+        ReadOptions options =
+                switch (given.text("role").orElse("leader").toLowerCase(Locale.ROOT)) {
+                    case "any" -> ReadOptions.at(Consistency.LOW);
+                    case "leader" -> ReadOptions.DEFAULT;
+                    default -> throw new IllegalArgumentException("role is any or leader");
+                };
+        if (given.isTrue("stream")) {
+            return streams.answer(request, withChildren, given.text("after").orElse(null));
+        }
+        if (given.text("after").isPresent()) {
+            throw new IllegalArgumentException("after needs stream=true");
+        }
+        return get(request, withChildren, options);
     }
 
     static String path(Request request) {
         return request.below().isEmpty() ? "/" : request.below();
     }
 
-    private static CompletionStage<Response> get(Request request) {
+    private static CompletionStage<Response> get(Request request, boolean withChildren, ReadOptions options) {
         String path = path(request);
-        boolean withChildren = isTrue(request, "children");
         Command command = withChildren ? Command.of("key", "get", path, "children") : Command.of("key", "get", path);
-        // Tansu answers from the local, possibly stale state by default. Here the client must ask for that with
-        // role=any.
-        ReadOptions options =
-                request.query("role").orElse("").equals("any") ? ReadOptions.at(Consistency.LOW) : ReadOptions.DEFAULT;
         Client client = request.client();
         return client.send(options, command).thenCompose(result -> {
             if (!(result instanceof Result.Nil)) {
@@ -120,10 +134,22 @@ final class KeysHttpResource implements Resource {
                                     ? "?children=true shows what is in it"
                                     : "redis-cli shows what is in it"));
         }
-        if (request.header("if-none-match").orElse("").equals(etag(node))) {
-            return Response.empty(304);
+        return unmetCondition(request, node.number("updated"))
+                .orElseGet(() -> Response.of(200, node.text("type"), value).with(SANDBOX_HEADERS));
+    }
+
+    /** Returns the response to a read of a value whose {@code If-Match} or {@code If-None-Match} is not met. */
+    private static Optional<Response> unmetCondition(Request request, long updated) {
+        try {
+            if (!EntityTags.parse(request.header("if-match").orElse("*")).matchesStrongly(updated)) {
+                return Optional.of(Response.text(412, path(request) + " has another ETag"));
+            }
+            return request.header("if-none-match")
+                    .filter(tags -> EntityTags.parse(tags).matchesWeakly(updated))
+                    .map(tags -> Response.empty(304));
+        } catch (IllegalArgumentException e) {
+            return Optional.of(Response.text(400, String.valueOf(e.getMessage())));
         }
-        return Response.of(200, node.text("type"), value).with(SANDBOX_HEADERS);
     }
 
     private static String etag(ReplyFields node) {
@@ -160,8 +186,7 @@ final class KeysHttpResource implements Resource {
             arguments.addAll(List.of("type", request.header("content-type").orElse("application/octet-stream")));
         }
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
-        arguments.addAll(condition.arguments());
-        return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
+        return condition.write(request.client(), arguments).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
                 return CommandErrorResponses.of(answer, condition.status())
                         .with(NodeStatusHeaders.headers(request.node()));
@@ -179,9 +204,8 @@ final class KeysHttpResource implements Resource {
         }
         HttpWritePrecondition condition =
                 HttpWritePrecondition.of(request, new HttpWriteParameters(request, request.form()));
-        List<Object> arguments = new ArrayList<>(List.of("delete", path(request)));
-        arguments.addAll(condition.arguments());
-        return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
+        List<Object> arguments = List.of("delete", path(request));
+        return condition.write(request.client(), arguments).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
                 return CommandErrorResponses.of(answer, condition.status())
                         .with(NodeStatusHeaders.headers(request.node()));

@@ -39,6 +39,11 @@ final class LocksHttpResource implements Resource {
         if (request.below().length() < 2) {
             return CommandErrorResponses.badRequest("name a lock, such as /api/locks/abc");
         }
+        try {
+            HttpReadParameters.of(request);
+        } catch (IllegalArgumentException e) {
+            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
+        }
         long asked = System.nanoTime();
         Client client = request.client();
         return client.ask(Command.of("session", "open", "ttl", TTL_SECONDS, "label", "http"))

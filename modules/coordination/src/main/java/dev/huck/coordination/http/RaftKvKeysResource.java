@@ -1,5 +1,7 @@
 package dev.huck.coordination.http;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
@@ -37,10 +39,15 @@ final class RaftKvKeysResource implements Resource {
         if (path.isEmpty()) {
             return CommandErrorResponses.badRequest("name a key, such as /keys/some-key/");
         }
+        try {
         if (request.method().equals("GET")) {
+            HttpReadParameters.of(request);
             return request.client().ask(Command.of("key", "get", path)).thenApply(RaftKvKeysResource::toResponse);
         }
-        try {
+        Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
+        }
             return put(request, path);
         } catch (IllegalArgumentException e) {
             return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
@@ -57,9 +64,7 @@ final class RaftKvKeysResource implements Resource {
         HttpWritePrecondition condition = HttpWritePrecondition.of(request, given);
         List<Object> arguments = new ArrayList<>(List.of("put", path, value));
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
-        arguments.addAll(condition.arguments());
-        return request.client()
-                .ask(Command.of("key", arguments.toArray()))
+        return condition.write(request.client(), arguments)
                 .thenApply(answer -> answer.result() instanceof Result.Error
                         ? CommandErrorResponses.of(answer, condition.status())
                         : value(value));

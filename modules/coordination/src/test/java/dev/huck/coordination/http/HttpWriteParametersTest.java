@@ -46,6 +46,13 @@ class HttpWriteParametersTest {
             PUT /api/keys/k                 | value=café                 | ''                       | 400
             PUT /api/keys/k?prevValue=%E9   | value=new                  | ''                       | 400
             PUT /api/keys/caf%E9            | value=new                  | ''                       | 400
+            PUT /api/keys/k                 | --x                        | Content-Type: multipart/form-data; boundary=x | 415
+            PUT /api/keys/k                 | value=new                  | Content-Encoding: gzip   | 415
+            PUT /api/keys/k                 | value=new                  | Content-Range: bytes 0-2/9 | 400
+            PUT /api/keys/k                 | value=new                  | If-Match: "9998", "9999" | 412
+            PUT /api/keys/k                 | value=new                  | If-Match: W/"1", "x"     | 412
+            PUT /api/keys/k                 | value=new                  | If-Match: 1              | 400
+            POST /keys/k/                   | {"value":"new"}            | Content-Encoding: br     | 415
             DELETE /api/keys/k              | prevValue=other            | ''                       | 409
             DELETE /api/keys/k?prevVal=x    | ''                         | ''                       | 400
             DELETE /api/keys/k              | {"prevValue":"other"}      | Content-Type: text/json  | 400
@@ -75,6 +82,15 @@ class HttpWriteParametersTest {
         assertEquals(200, status(request, body, header));
         assertEquals("café", key().text("value"));
         assertEquals(900, (double) key().number("ttl"), 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT /api/keys/k, value=new", "DELETE /api/keys/k, ''", "POST /keys/k/, '{\"value\":\"new\"}'"})
+    void writeSucceedsIfAnyStrongEntityTagOfAListMatches(String request, String body) throws IOException {
+        long index = ReplyFields.of(NODE.send("KEY", "PUT", "/k", "old")).number("index");
+        assertEquals(412, status(request, body, "If-Match: W/\"" + index + "\""));
+        assertEquals(200, status(request, body, "If-Match: \"9999\", \"0\", \"" + index + "\""));
+        assertEquals(index + 1, ReplyFields.of(NODE.send("KEY", "GET", "/")).number("index"));
     }
 
     @Test
