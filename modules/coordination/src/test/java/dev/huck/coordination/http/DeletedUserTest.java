@@ -27,6 +27,7 @@ class DeletedUserTest {
     @BeforeEach
     void addUser() {
         NODE.send("ACL", "SETUSER", "app", "on", ">secret", "~/app/*", "+@all").orThrow();
+        NODE.send("KEY", "DELETE", "/app").orThrow(); // An event also contains the key's previous value.
     }
 
     private static void deleteUserAndWrite() {
