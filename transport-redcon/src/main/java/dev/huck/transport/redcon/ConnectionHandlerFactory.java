@@ -1,6 +1,5 @@
 package dev.huck.transport.redcon;
 
-import dev.huck.transport.redcon.client.ConnectionTakeover;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ByteConnection;
@@ -8,6 +7,7 @@ import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.client.ClientRegistry;
+import dev.huck.transport.redcon.client.ConnectionTakeover;
 import dev.huck.transport.redcon.client.RespConnection;
 import dev.huck.transport.redcon.client.RespConnectionCommands;
 import dev.huck.transport.redcon.client.RespDispatcher;
@@ -60,11 +60,7 @@ record ConnectionHandlerFactory(
         socket.outbox().whenCaughtUp(session::writable);
         RespDispatcher conversation = new RespDispatcher(connection, session, commands, isOverLimit);
         return new RespHandler(
-                conversation,
-                clients,
-                largeMessageExecutor,
-                options,
-                takeover -> newTakeoverHandler(socket, takeover));
+                conversation, clients, largeMessageExecutor, options, takeover -> newTakeoverHandler(socket, takeover));
     }
 
     /**
