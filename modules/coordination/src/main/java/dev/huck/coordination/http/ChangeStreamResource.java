@@ -1,6 +1,5 @@
 package dev.huck.coordination.http;
 
-import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams the changes of a key as server-sent events, starting now or after the last change that the client has seen.
@@ -34,8 +34,7 @@ final class ChangeStreamResource {
             return CommandErrorResponses.badRequest("the last event's id is a number");
         }
         // A user who may not read the key may not read its changes.
-        Command newest = TreeChangeBroadcaster.newest(
-                KeysHttpResource.path(request), withChildren);
+        Command newest = TreeChangeBroadcaster.newest(KeysHttpResource.path(request), withChildren);
         return request.client().send(ReadOptions.at(Consistency.LOW), newest).thenCompose(result -> {
             Answer answer = Answer.of(result);
             TreeChangesReply window = TreeChangesReply.of(answer);
@@ -65,8 +64,8 @@ final class ChangeStreamResource {
     }
 
     private Response open(Request request, boolean withChildren, long position) {
-        TreeChangeSubscriber reader = new TreeChangeSubscriber(
-                changes, KeysHttpResource.path(request), withChildren, position);
+        TreeChangeSubscriber reader =
+                new TreeChangeSubscriber(changes, KeysHttpResource.path(request), withChildren, position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 

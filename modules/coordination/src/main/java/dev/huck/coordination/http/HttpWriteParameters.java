@@ -1,8 +1,8 @@
 package dev.huck.coordination.http;
 
-import dev.huck.service.http.Response;
 import dev.huck.raft.api.internal.Texts;
 import dev.huck.service.http.Request;
+import dev.huck.service.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,10 @@ final class HttpWriteParameters {
     }
 
     private static boolean hasType(Request request, String type) {
-        return request.header("content-type").orElse("").toLowerCase(Locale.ROOT).startsWith(type);
+        return request.header("content-type")
+                .orElse("")
+                .toLowerCase(Locale.ROOT)
+                .startsWith(type);
     }
 
     Optional<byte[]> bytes(String name) {

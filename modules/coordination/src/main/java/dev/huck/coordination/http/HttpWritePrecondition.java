@@ -1,15 +1,15 @@
 package dev.huck.coordination.http;
 
-import java.util.stream.Stream;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import dev.huck.service.http.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The precondition of an HTTP write, given either in Tansu's parameters or in the headers {@code If-Match} and
@@ -35,8 +35,7 @@ record HttpWritePrecondition(List<List<Object>> alternatives, int status) {
         List<HttpWritePrecondition> all = new ArrayList<>();
         given.text("prevExist").ifPresent(value -> all.add(exists(value)));
         given.text("prevIndex").ifPresent(value -> all.add(index(value)));
-        given.bytes("prevValue")
-                .ifPresent(value -> all.add(single(409, "if", "value", value)));
+        given.bytes("prevValue").ifPresent(value -> all.add(single(409, "if", "value", value)));
         request.header("if-match").ifPresent(value -> all.add(match(value)));
         request.header("if-none-match").ifPresent(value -> {
             if (!value.strip().equals("*")) {
@@ -67,7 +66,8 @@ record HttpWritePrecondition(List<List<Object>> alternatives, int status) {
         if (tags.strong().size() > MAX_ENTITY_TAGS) {
             throw new IllegalArgumentException("If-Match may have up to " + MAX_ENTITY_TAGS + " ETags");
         }
-        // A key's tag only grows. So if all attempts fail in ascending order, the key had none of the tags at some time.
+        // A key's tag only grows. So if all attempts fail in ascending order, the key had none of the tags at some
+        // time.
         return new HttpWritePrecondition(
                 tags.strong().stream()
                         .sorted()
@@ -91,8 +91,10 @@ record HttpWritePrecondition(List<List<Object>> alternatives, int status) {
     CompletionStage<Answer> write(Client client, List<Object> arguments) {
         CompletionStage<Answer> result = CompletableFuture.completedFuture(NO_STRONG_TAG);
         for (List<Object> condition : alternatives) {
-            Command command = Command.of("key", Stream.concat(arguments.stream(), condition.stream()).toArray());
-            result = result.thenCompose(last -> isConflict(last) ? client.ask(command) : CompletableFuture.completedFuture(last));
+            Command command = Command.of(
+                    "key", Stream.concat(arguments.stream(), condition.stream()).toArray());
+            result = result.thenCompose(
+                    last -> isConflict(last) ? client.ask(command) : CompletableFuture.completedFuture(last));
         }
         return result;
     }

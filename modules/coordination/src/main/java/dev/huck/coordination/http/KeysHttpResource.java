@@ -1,6 +1,5 @@
 package dev.huck.coordination.http;
 
-import java.util.Locale;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -15,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,10 +54,10 @@ final class KeysHttpResource implements Resource {
             if (request.method().equals("GET")) {
                 return read(request);
             }
-        Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
-        if (refusal.isPresent()) {
-            return CompletableFuture.completedFuture(refusal.get());
-        }
+            Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
+            if (refusal.isPresent()) {
+                return CompletableFuture.completedFuture(refusal.get());
+            }
             return request.method().equals("DELETE") ? delete(request) : put(request);
         } catch (IllegalArgumentException e) {
             return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));

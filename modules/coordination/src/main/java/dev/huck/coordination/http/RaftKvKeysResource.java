@@ -1,7 +1,5 @@
 package dev.huck.coordination.http;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
@@ -13,7 +11,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -40,14 +40,14 @@ final class RaftKvKeysResource implements Resource {
             return CommandErrorResponses.badRequest("name a key, such as /keys/some-key/");
         }
         try {
-        if (request.method().equals("GET")) {
-            HttpReadParameters.of(request);
-            return request.client().ask(Command.of("key", "get", path)).thenApply(RaftKvKeysResource::toResponse);
-        }
-        Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
-        if (refusal.isPresent()) {
-            return CompletableFuture.completedFuture(refusal.get());
-        }
+            if (request.method().equals("GET")) {
+                HttpReadParameters.of(request);
+                return request.client().ask(Command.of("key", "get", path)).thenApply(RaftKvKeysResource::toResponse);
+            }
+            Optional<Response> refusal = HttpWriteParameters.unsupportedBody(request);
+            if (refusal.isPresent()) {
+                return CompletableFuture.completedFuture(refusal.get());
+            }
             return put(request, path);
         } catch (IllegalArgumentException e) {
             return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
@@ -64,7 +64,8 @@ final class RaftKvKeysResource implements Resource {
         HttpWritePrecondition condition = HttpWritePrecondition.of(request, given);
         List<Object> arguments = new ArrayList<>(List.of("put", path, value));
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
-        return condition.write(request.client(), arguments)
+        return condition
+                .write(request.client(), arguments)
                 .thenApply(answer -> answer.result() instanceof Result.Error
                         ? CommandErrorResponses.of(answer, condition.status())
                         : value(value));

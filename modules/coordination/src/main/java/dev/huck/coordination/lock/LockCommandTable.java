@@ -182,7 +182,8 @@ final class LockCommandTable {
                 name + "|list",
                 arity(1, 2),
                 (context, command, reply) -> claims.list(command, reply, kinds),
-                spec -> spec.keys(2, 2, 1).help("Returns all that are in use, or those whose path has this prefix.", "[prefix]"));
+                spec -> spec.keys(2, 2, 1)
+                        .help("Returns all that are in use, or those whose path has this prefix.", "[prefix]"));
     }
 
     private static void read(

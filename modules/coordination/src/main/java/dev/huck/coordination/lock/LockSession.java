@@ -1,7 +1,7 @@
 package dev.huck.coordination.lock;
 
-import java.util.List;
 import java.util.Comparator;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 

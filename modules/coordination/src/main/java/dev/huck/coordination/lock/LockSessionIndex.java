@@ -1,11 +1,11 @@
 package dev.huck.coordination.lock;
 
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /** All lock sessions, indexed by id and by lease deadline. */

@@ -40,7 +40,8 @@ class DeletedUserTest {
         long before = ReplyFields.of(NODE.send("KEY", "PUT", "/app/k", "shown")).number("index") - 1;
         try (Socket socket = new Socket("127.0.0.1", RawHttpRequest.port(NODE.node(0)))) {
             socket.setSoTimeout(30_000);
-            socket.getOutputStream().write(("AUTH app secret\r\nFOLLOW /app/k AFTER " + before + "\r\n").getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write(("AUTH app secret\r\nFOLLOW /app/k AFTER " + before + "\r\n").getBytes(UTF_8));
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             assertEquals("shown", in.lines().filter("shown"::equals).findFirst().orElse(""));
             deleteUserAndWrite();

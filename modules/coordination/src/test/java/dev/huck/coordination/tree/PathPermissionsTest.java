@@ -1,6 +1,5 @@
 package dev.huck.coordination.tree;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,9 +35,11 @@ class PathPermissionsTest {
         NODE.send("KEY", "PUT", "/other", "1");
         for (String session : List.of(OWN_SESSION, OTHER_SESSION)) {
             NODE.send("SESSION", "OPEN", "TTL", 3600, "ID", session).orThrow();
-            NODE.send("LOCK", "ACQUIRE", "/app/shared", "SHARED", "SESSION", session).orThrow();
+            NODE.send("LOCK", "ACQUIRE", "/app/shared", "SHARED", "SESSION", session)
+                    .orThrow();
         }
-        NODE.send("ELECTION", "CAMPAIGN", "/other/leader", "me", "SESSION", OTHER_SESSION).orThrow();
+        NODE.send("ELECTION", "CAMPAIGN", "/other/leader", "me", "SESSION", OTHER_SESSION)
+                .orThrow();
     }
 
     @ParameterizedTest

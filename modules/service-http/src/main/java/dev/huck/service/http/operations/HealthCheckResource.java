@@ -47,7 +47,11 @@ final class HealthCheckResource implements Resource {
      */
     private static Health health(Request request) {
         Health health = request.node().health();
-        return request.query("noleader").filter(value -> !value.matches("(?i)false|0")).isPresent() ? health.without(Health.LEADER) : health;
+        return request.query("noleader")
+                        .filter(value -> !value.matches("(?i)false|0"))
+                        .isPresent()
+                ? health.without(Health.LEADER)
+                : health;
     }
 
     @Override

@@ -65,7 +65,9 @@ final class HttpConnection implements ByteHandler {
      * @param requestTimeout how long the client may take to send its first request
      */
     HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout) {
-        this(connection, resources, requestTimeout, (millis, check) -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(check));
+        this(connection, resources, requestTimeout, (millis, check) -> CompletableFuture.delayedExecutor(
+                        millis, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(check));
     }
 
     /** Runs a timeout check after a delay. Tests run the checks by hand. */
@@ -73,7 +75,8 @@ final class HttpConnection implements ByteHandler {
         void schedule(long millis, Runnable check);
     }
 
-    HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout, TimeoutScheduler scheduler) {
+    HttpConnection(
+            ByteConnection connection, HttpRouter resources, Duration requestTimeout, TimeoutScheduler scheduler) {
         this.scheduler = scheduler;
         this.connection = connection;
         this.resources = resources;
@@ -90,9 +93,12 @@ final class HttpConnection implements ByteHandler {
         if (hasProgressed || isBusy || recentBodyBytes >= MIN_UPLOAD_PROGRESS_BYTES) {
             hasProgressed = false;
             recentBodyBytes = 0;
-            scheduler.schedule(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout, this::checkTimeout);
+            scheduler.schedule(
+                    pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout, this::checkTimeout);
         } else if (pendingRequest != null) {
-            refuse(pendingRequest.head(), Response.text(408, "the request's body arrived too slowly; nothing was done"));
+            refuse(
+                    pendingRequest.head(),
+                    Response.text(408, "the request's body arrived too slowly; nothing was done"));
         } else {
             connection.close();
             end();

@@ -1,7 +1,5 @@
 package dev.huck.service.http.server;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
@@ -23,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An HTTP request that is being received or handled, together with the resource that it is routed to. */
 final class IncomingHttpRequest implements Request {

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Browsers send that header only over HTTPS and to loopback; elsewhere, {@code Referer} must name the node.
  */
 final class OriginCheck {
-    private static final Response CROSS_SITE_REFUSAL = Response.text(403, "pages of other sites may not use this node. A proxy must pass on the browser's Host header"
-            + " (nginx: proxy_set_header Host $http_host)");
+    private static final Response CROSS_SITE_REFUSAL = Response.text(
+            403,
+            "pages of other sites may not use this node. A proxy must pass on the browser's Host header"
+                    + " (nginx: proxy_set_header Host $http_host)");
 
     /**
      * This system property lists more host names of the node, such as a load balancer's. The environment variable below
@@ -43,7 +45,10 @@ final class OriginCheck {
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         // The browser's own comparison also holds behind a proxy that replaces the Host header.
         boolean isSameOrigin = "same-origin".equals(headers.get(FETCH_SITE));
-        if (origin != null && !isSameOrigin && !isOriginOf(host, origin) && (modifiesState || !mayRead(origin, request, connection))) {
+        if (origin != null
+                && !isSameOrigin
+                && !isOriginOf(host, origin)
+                && (modifiesState || !mayRead(origin, request, connection))) {
             return CROSS_SITE_REFUSAL;
         }
         if (modifiesState && mayComeFromAnotherSite(headers, host)) {

@@ -121,7 +121,8 @@ class HttpTest {
     @Test
     void absoluteTargetNamesTheHostAndThePath() throws Exception {
         String rest = " HTTP/1.1|Host: a|Connection: close||";
-        assertTrue(body(served.exchange("GET http://127.0.0.1:1/livez?x" + rest)).startsWith("alive"));
+        assertTrue(
+                body(served.exchange("GET http://127.0.0.1:1/livez?x" + rest)).startsWith("alive"));
         assertStatus(200, served.exchange("GET HTTP://localhost" + rest));
         assertStatus(421, served.exchange("GET http://evil.example/livez" + rest));
     }
