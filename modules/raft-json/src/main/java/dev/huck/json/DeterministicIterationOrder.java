@@ -21,8 +21,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -46,9 +44,18 @@ final class DeterministicIterationOrder {
     private static final List<Class<?>> ORDERED =
             List.of(LinkedHashMap.class, LinkedHashSet.class, SortedMap.class, SortedSet.class);
 
+    /** Objects of different classes, such as records without components, may have the same text. */
+    private static final Comparator<KeyedElement> BY_TEXT = Comparator.comparing(KeyedElement::text)
+            .thenComparing(keyed ->
+                    className(keyed.element() instanceof Map.Entry<?, ?> entry ? entry.getKey() : keyed.element()));
+
     private record KeyedElement(String text, Object element) {}
 
     private DeterministicIterationOrder() {}
+
+    private static String className(@Nullable Object value) {
+        return value == null ? "" : value.getClass().getName();
+    }
 
     /** Whether the iteration order of a collection class depends on hash codes. */
     static boolean isHashed(Class<?> type) {
@@ -81,7 +88,7 @@ final class DeterministicIterationOrder {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 all.add(new KeyedElement(json.writeValueAsString(Collections.singletonMap(entry.getKey(), 0)), entry));
             }
-            all.sort(Comparator.comparing(KeyedElement::text));
+            all.sort(BY_TEXT);
             Map<Object, Object> sorted = new LinkedHashMap<>();
             for (KeyedElement keyed : all) {
                 Map.Entry<?, ?> entry = (Map.Entry<?, ?>) keyed.element();
@@ -92,25 +99,9 @@ final class DeterministicIterationOrder {
         for (Object element : (Collection<?>) container) {
             all.add(new KeyedElement(json.writeValueAsString(element), element));
         }
-        all.sort(Comparator.comparing(KeyedElement::text));
+        all.sort(BY_TEXT);
         Set<Object> sorted = new LinkedHashSet<>();
         all.forEach(keyed -> sorted.add(keyed.element()));
         return sorted;
-    }
-
-    /** Sorts a deserialized set or map with the original's comparator, which the JSON does not contain. */
-    @SuppressWarnings("unchecked") // both containers belong to the same field
-    static @Nullable Object withComparatorOf(@Nullable Object original, @Nullable Object read) {
-        if (original instanceof SortedMap<?, ?> map && read instanceof Map<?, ?> content) {
-            Map<Object, Object> sorted = new TreeMap<>((Comparator<Object>) map.comparator());
-            sorted.putAll(content);
-            return sorted;
-        }
-        if (original instanceof SortedSet<?> set && read instanceof Collection<?> content) {
-            Set<Object> sorted = new TreeSet<>((Comparator<Object>) set.comparator());
-            sorted.addAll(content);
-            return sorted;
-        }
-        return read;
     }
 }

@@ -1,16 +1,6 @@
 package dev.huck.json;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -25,36 +15,14 @@ import java.util.Arrays;
 
 /** A state machine that consists of a plain state object, which is snapshotted as JSON, and a command table. */
 final class JsonMachine implements Machine {
-    /**
-     * Lifts Jackson's read limits, which are lower than the limits on commands, so that every snapshot can be read
-     * back.
-     */
-    private static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
-            .maxNameLength(Integer.MAX_VALUE)
-            .maxStringLength(Integer.MAX_VALUE)
-            .maxNumberLength(Integer.MAX_VALUE)
-            .build();
-
-    /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
-    private static final JsonMapper JSON = JsonMapper.builder(
-                    JsonFactory.builder().streamReadConstraints(NO_LIMITS).build())
-            .visibility(PropertyAccessor.ALL, Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-            .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .addModules(new JavaTimeModule(), new Jdk8Module(), new DeterministicOrderModule())
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .build();
-
     private static final int INITIAL_BUFFER_BYTES = 1 << 16;
 
-    private final Object state;
+    private final JsonStateCodec codec;
     private final CommandTable commands;
     private final TickSchedule ticks;
 
     JsonMachine(Object state, CommandTable commands, TickSchedule ticks) {
         this.ticks = ticks;
-        this.state = state;
         this.commands = commands;
         if (state.getClass().getName().startsWith("java.")) {
             throw new HuckException.StartFailed(
@@ -63,8 +31,7 @@ final class JsonMachine implements Machine {
                     null);
         }
         try {
-            JsonRoundTripCheck.checkTypes(JSON, state);
-            restore(write());
+            codec = new JsonStateCodec(state);
         } catch (IOException e) {
             throw new HuckException.StartFailed(
                     "ERR the state, " + state.getClass().getName() + ", can't be written as JSON and read back: "
@@ -76,16 +43,6 @@ final class JsonMachine implements Machine {
     private static String firstLine(IOException e) {
         String message = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
         return String.valueOf(message).lines().findFirst().orElse("");
-    }
-
-    private byte[] write() throws IOException {
-        return JSON.writeValueAsBytes(state);
-    }
-
-    private void restore(byte[] json) throws IOException {
-        JsonRestoreCollectionPreserver containers = JsonRestoreCollectionPreserver.capture(JSON, state);
-        JSON.readerForUpdating(state).readValue(json);
-        containers.reinstate();
     }
 
     @Override
@@ -106,8 +63,7 @@ final class JsonMachine implements Machine {
     @Override
     public Snapshot snapshot() {
         return Snapshot.blocking(out -> {
-            JsonRoundTripCheck.checkContent(JSON, state);
-            byte[] json = write();
+            byte[] json = codec.write();
             out.writeInt(json.length);
             out.write(json);
         });
@@ -116,7 +72,7 @@ final class JsonMachine implements Machine {
     @Override
     public void restore(DataInput in) throws IOException {
         try {
-            restore(read(in));
+            codec.restore(read(in));
         } catch (EOFException e) {
             throw new IOException("this is not a state in JSON, or not all of it", e);
         }

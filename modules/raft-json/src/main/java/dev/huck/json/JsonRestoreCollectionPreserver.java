@@ -1,80 +1,84 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preserves the collection instances in a state object's fields across a restore. Jackson would restore a {@code Map}
- * field that holds a {@code TreeMap} as another kind of map with another iteration order, so the restored node would
- * diverge. Therefore the original collections are refilled. Only collections without a defined order are replaced by
- * the deserialized ones, which have a defined order.
+ * Preserves the collection instances in a state object's fields across a restore, by refilling them. They may have a
+ * comparator or a class that JSON can't describe. Collections without a defined order are not preserved, so the
+ * deserialized ones replace them.
  */
 final class JsonRestoreCollectionPreserver {
-    private final Object owner;
-    private final Map<AnnotatedMember, Object> originals = new LinkedHashMap<>();
+    private record InitialCollection(AnnotatedMember field, Object collection) {}
 
-    private JsonRestoreCollectionPreserver(Object owner) {
-        this.owner = owner;
-    }
+    private final Object owner;
+    private final Map<String, InitialCollection> byField = new LinkedHashMap<>();
+    private final List<Runnable> postponedRefills = new ArrayList<>();
 
     /** Remembers the collections in an object's fields. */
-    static JsonRestoreCollectionPreserver capture(JsonMapper json, Object owner) {
-        JsonRestoreCollectionPreserver containers = new JsonRestoreCollectionPreserver(owner);
-        for (AnnotatedMember field : JsonRoundTripCheck.fields(json, json.constructType(owner.getClass()))
-                .values()) {
+    JsonRestoreCollectionPreserver(JsonMapper json, Object owner) {
+        this.owner = owner;
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        JsonRoundTripCheck.fields(json, json.constructType(owner.getClass())).forEach((name, field) -> {
             Object value = field.getValue(owner);
-            if (value instanceof Collection || value instanceof Map) {
-                containers.originals.put(field, value);
-            }
-        }
-        return containers;
-    }
-
-    /** Refills the original collections with the deserialized content, and stores them in their fields again. */
-    void reinstate() {
-        originals.forEach((field, original) -> {
-            Object restored = field.getValue(owner);
-            if (restored == null || restored == original) {
-                return;
-            }
-            if (!DeterministicIterationOrder.isOrdered(original)) {
-                // A set in a field of type Collection is deserialized as a list, which would accept duplicates.
-                if (original instanceof Set && restored instanceof List<?> list) {
-                    field.setValue(owner, new LinkedHashSet<>(list));
-                }
-            } else if (tryRefill(original, restored)) {
-                field.setValue(owner, original);
+            if (ObjectTraits.isCollection(value)
+                    && DeterministicIterationOrder.isOrdered(value)
+                    && !ObjectTraits.isReadOnly(value.getClass())
+                    && seen.add(value)) {
+                byField.put(name, new InitialCollection(field, value));
             }
         });
     }
 
+    Class<?> stateClass() {
+        return owner.getClass();
+    }
+
+    /** Returns the collection to refill, if the value in this JSON object is a field of the state; or else null. */
+    @Nullable
+    Object at(JsonStreamContext enclosing, @Nullable BeanProperty property) {
+        InitialCollection initial =
+                property == null || enclosing.getNestingDepth() != 1 ? null : byField.get(property.getName());
+        return initial == null ? null : initial.collection();
+    }
+
+    /** Whether the field at a JSON pointer still holds a collection of its initial kind. */
+    boolean preserves(String pointer, CollectionKind kind) {
+        InitialCollection initial = pointer.isEmpty() ? null : byField.get(pointer.substring(1));
+        return initial != null && kind.equals(CollectionKind.of(initial.collection()));
+    }
+
     /**
-     * Copies the restored content into the original collection. Returns false for an immutable collection, which need
-     * not be preserved because every change replaces it.
+     * Refills an initial collection, and returns the value for its field. A collection with a comparator is refilled by
+     * {@link #finish}, because the comparator may read other fields.
      */
-    @SuppressWarnings("unchecked") // both collections come from the same field
-    private static boolean tryRefill(Object original, @Nullable Object restored) {
-        try {
-            if (original instanceof Map<?, ?> map && restored instanceof Map<?, ?> content) {
-                map.clear();
-                ((Map<Object, Object>) map).putAll(content);
-                return true;
-            }
-            if (original instanceof Collection<?> collection && restored instanceof Collection<?> content) {
-                collection.clear();
-                ((Collection<Object>) collection).addAll(content);
-                return true;
-            }
-            return false;
-        } catch (UnsupportedOperationException e) {
-            return false;
+    Object refill(Object initial, Object content) {
+        if (CollectionKind.comparatorOf(initial) != null) {
+            postponedRefills.add(() -> CollectionKind.refill(initial, content));
+            return initial;
         }
+        return CollectionKind.refill(initial, content) ? initial : content;
+    }
+
+    /** Completes a restore. This also refills the fields that the application's own deserializers have read. */
+    void finish(Map<String, RestoreHint> hints) {
+        byField.forEach((name, initial) -> {
+            Object restored = initial.field().getValue(owner);
+            if (restored != null && restored != initial.collection() && !hints.containsKey("/" + name)) {
+                initial.field().setValue(owner, refill(initial.collection(), restored));
+            }
+        });
+        postponedRefills.forEach(Runnable::run);
+        postponedRefills.clear();
     }
 }

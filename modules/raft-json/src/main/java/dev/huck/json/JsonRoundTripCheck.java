@@ -7,11 +7,10 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Checks that a state written as JSON can be read back. The declared types are checked before the first command; the
- * content is checked before a snapshot replaces the log.
+ * Checks that a state written as JSON can be read back. This class checks the declared types, before the first
+ * command; {@link JsonTrialRestore} checks the content.
  */
 final class JsonRoundTripCheck {
     private final JsonMapper json;
@@ -102,9 +101,13 @@ final class JsonRoundTripCheck {
         if (type.isJavaLangObject()) {
             throw notReadable(field, "declare the class of what it contains, not Object");
         }
-        JsonDeserializer<?> reader = context.findRootValueDeserializer(type);
+        if (SealedTypeIntrospector.addsTypeIds(json, type)) {
+            checkImplementations(type, field);
+            return;
+        }
+        JsonDeserializer<?> reader = unwrap(context.findRootValueDeserializer(type));
         if (reader instanceof AbstractDeserializer) {
-            throw notReadable(field, type.getRawClass().getSimpleName() + " is abstract: declare a class");
+            throw notReadable(field, type.getRawClass().getSimpleName() + " is abstract: declare a class, or seal it");
         }
         if (type.getContentType() != null) {
             check(type.getContentType(), field);
@@ -119,26 +122,23 @@ final class JsonRoundTripCheck {
         }
     }
 
-    /**
-     * Checks the content of a state's fields.
-     *
-     * @throws IOException if a field's value would differ after being written and read back
-     */
-    static void checkContent(JsonMapper json, Object state) throws IOException {
-        for (Map.Entry<String, AnnotatedMember> field :
-                fields(json, json.constructType(state.getClass())).entrySet()) {
-            JavaType type = field.getValue().getType();
-            Object value = field.getValue().getValue(state);
-            byte[] written = json.writeValueAsBytes(value);
-            Object read = DeterministicIterationOrder.withComparatorOf(
-                    value, json.readerFor(type).readValue(written));
-            if (!Arrays.equals(written, json.writeValueAsBytes(read))) {
-                throw notReadable(field.getKey(), "it contains objects of other classes than declared");
+    private void checkImplementations(JavaType sealed, String field) throws JsonMappingException {
+        Set<String> names = new HashSet<>();
+        for (Class<?> each :
+                SealedTypeIntrospector.implementations(sealed.getRawClass()).toList()) {
+            if (!names.add(each.getSimpleName())) {
+                throw notReadable(field, "two of its classes are called " + each.getSimpleName() + ": rename one");
             }
+            check(json.getTypeFactory().constructSpecializedType(sealed, each), field);
         }
     }
 
-    private static JsonMappingException notReadable(String field, String why) {
+    /** Returns Jackson's own deserializer. */
+    static JsonDeserializer<?> unwrap(JsonDeserializer<?> reader) {
+        return reader instanceof DelegatingDeserializer wrapper ? wrapper.getDelegatee() : reader;
+    }
+
+    static JsonMappingException notReadable(String field, String why) {
         return new JsonMappingException(null, "the field " + field + " could be saved, but not read again: " + why);
     }
 }

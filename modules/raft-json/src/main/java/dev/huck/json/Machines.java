@@ -20,8 +20,10 @@ public final class Machines {
      * }</pre>
      *
      * <p>All fields of the state that are not {@code transient} are saved, including private fields. On the module
-     * path, open the state's package to {@code com.fasterxml.jackson.databind}. Declare nested collections by their
-     * class ({@code Map<String, TreeSet<String>>}), because a restored node instantiates the declared type. A
+     * path, open the state's package to {@code com.fasterxml.jackson.databind}. A restore keeps shared objects,
+     * subclasses, sealed types, records as keys, and the kinds and comparators of collections. What it can't keep, such
+     * as a cycle, is refused with the field's name: here if the initial state has it, and otherwise by each snapshot,
+     * so that the node keeps its log. A
      * {@code HashMap} or {@code HashSet} in a field of the state is replaced by a {@code LinkedHashMap} or
      * {@code LinkedHashSet}, so that all nodes iterate in the same order. Commands must not depend on the iteration
      * order of hash collections that they create.

@@ -238,7 +238,11 @@ class JsonMachineTest {
     }
 
     private static final class SignedNote extends BaseNote {
-        private String by = "";
+        private final String by;
+
+        SignedNote(String by) {
+            this.by = by;
+        }
     }
 
     private static final class BookingState {
@@ -265,7 +269,7 @@ class JsonMachineTest {
         Machine machine = Machines.json(state, commands -> {});
         state.notes.add(new BaseNote());
         saved(machine);
-        state.notes.add(new SignedNote());
+        state.notes.add(new SignedNote("Ann"));
         assertThrows(IOException.class, () -> saved(machine));
     }
 

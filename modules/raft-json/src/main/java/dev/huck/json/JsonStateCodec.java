@@ -1,0 +1,102 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Map;
+
+/**
+ * Writes and restores a state object. The format is the state's JSON, followed by a second JSON object with
+ * {@link RestoreHint}s if any are needed. Older versions ignore that second object.
+ */
+final class JsonStateCodec {
+    /**
+     * Lifts Jackson's read limits, which are lower than the limits on commands, so that every snapshot can be read
+     * back.
+     */
+    private static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
+            .maxNameLength(Integer.MAX_VALUE)
+            .maxStringLength(Integer.MAX_VALUE)
+            .maxNumberLength(Integer.MAX_VALUE)
+            .build();
+
+    /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
+    private static final JsonMapper JSON = JsonMapper.builder(
+                    JsonFactory.builder().streamReadConstraints(NO_LIMITS).build())
+            .annotationIntrospector(new SealedTypeIntrospector())
+            .visibility(PropertyAccessor.ALL, Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+            .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+            .addModules(new JavaTimeModule(), new Jdk8Module(), new RecordKeyModule())
+            // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
+            .addModules(new RestoreHintModule(), new DeterministicOrderModule())
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .build();
+
+    private static final TypeReference<Map<String, RestoreHint>> HINTS = new TypeReference<>() {};
+
+    private final Object state;
+    private JsonRestoreCollectionPreserver initialCollections;
+
+    /**
+     * Checks a state, and restores it once, which replaces its hash collections.
+     *
+     * @throws IOException if a restore would change the state; the message names the field
+     */
+    JsonStateCodec(Object state) throws IOException {
+        this.state = state;
+        JsonRoundTripCheck.checkTypes(JSON, state);
+        initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
+        restore(write());
+        initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
+    }
+
+    /**
+     * Writes the state, without changing it.
+     *
+     * @throws IOException if a restore would yield another state; the message names the field
+     */
+    byte[] write() throws IOException {
+        ObjectIndex written;
+        try {
+            written = ObjectIndex.write(JSON, state);
+        } catch (JsonMappingException e) {
+            throw JsonTrialRestore.unwritable(state, e);
+        }
+        Map<String, RestoreHint> hints = new JsonTrialRestore(JSON, state, written, initialCollections).run();
+        if (hints.isEmpty()) {
+            return written.json();
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.write(written.json());
+        bytes.write('\n');
+        JSON.writeValue(bytes, hints);
+        return bytes.toByteArray();
+    }
+
+    void restore(byte[] json) throws IOException {
+        Map<String, RestoreHint> hints;
+        try (JsonParser in = JSON.createParser(json)) {
+            in.nextToken();
+            hints = in.skipChildren().nextToken() == null ? Map.of() : JSON.readValue(in, HINTS);
+        }
+        JSON.readerForUpdating(state)
+                .withAttribute(RestoreContext.class, RestoreContext.restore(hints, initialCollections))
+                .readValue(json);
+        initialCollections.finish(hints);
+    }
+}

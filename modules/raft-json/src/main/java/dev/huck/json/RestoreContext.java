@@ -1,0 +1,73 @@
+package dev.huck.json;
+
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of one reading of a state. A restore follows given hints. A trial, which precedes each snapshot, knows the
+ * original objects and derives the hints from them. All keys are JSON pointers.
+ */
+final class RestoreContext {
+    final Map<String, RestoreHint> hints;
+    final JsonRestoreCollectionPreserver initialCollections;
+
+    private final @Nullable ObjectIndex originals;
+    private final IdentityHashMap<Object, String> firstPointers = new IdentityHashMap<>();
+    private final Map<String, Object> restored = new HashMap<>();
+
+    private RestoreContext(
+            Map<String, RestoreHint> hints,
+            JsonRestoreCollectionPreserver initialCollections,
+            @Nullable ObjectIndex originals) {
+        this.hints = hints;
+        this.initialCollections = initialCollections;
+        this.originals = originals;
+    }
+
+    static RestoreContext restore(Map<String, RestoreHint> hints, JsonRestoreCollectionPreserver initialCollections) {
+        return new RestoreContext(hints, initialCollections, null);
+    }
+
+    static RestoreContext trial(ObjectIndex state, JsonRestoreCollectionPreserver initialCollections) {
+        return new RestoreContext(new TreeMap<>(), initialCollections, state);
+    }
+
+    boolean isTrial() {
+        return originals != null;
+    }
+
+    /** Returns the object that was written at a place; null unless this is a trial. */
+    @Nullable
+    Object original(String pointer) {
+        return originals == null ? null : originals.objects().get(pointer);
+    }
+
+    RestoreHint hint(String pointer) {
+        return hints.getOrDefault(pointer, RestoreHint.NONE);
+    }
+
+    /** Returns the object for a place if it has already been read at another place, or else null. */
+    @Nullable
+    Object alias(String pointer) {
+        Object original = original(pointer);
+        if (originals != null && original != null && ObjectTraits.hasIdentity(original)) {
+            String first = firstPointers.putIfAbsent(original, pointer);
+            if (first != null
+                    && restored.containsKey(first)
+                    && !originals.isInConstant(pointer, initialCollections.stateClass())) {
+                hints.put(pointer, RestoreHint.alias(first));
+            }
+        }
+        String first = hint(pointer).sameAs();
+        return first == null ? null : restored.get(first);
+    }
+
+    void remember(String pointer, Object value) {
+        if (isTrial() || !hints.isEmpty()) {
+            restored.put(pointer, value);
+        }
+    }
+}
