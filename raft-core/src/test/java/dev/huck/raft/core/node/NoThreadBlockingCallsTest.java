@@ -27,8 +27,12 @@ class NoThreadBlockingCallsTest {
      * large file or retrying a bad sector; the code that runs on the thread that closes a node; and the thread that
      * only lends its stack to the state machine thread.
      */
-    private static final Set<String> EXEMPT_FILES =
-            Set.of("JvmEventThread.java", "FileSystemDisk.java", "FileReads.java", "AbstractNode.java", "LargeStackThread.java");
+    private static final Set<String> EXEMPT_FILES = Set.of(
+            "JvmEventThread.java",
+            "FileSystemDisk.java",
+            "FileReads.java",
+            "AbstractNode.java",
+            "LargeStackThread.java");
 
     @Test
     void engineSourcesContainNoBlockingCalls() throws IOException {

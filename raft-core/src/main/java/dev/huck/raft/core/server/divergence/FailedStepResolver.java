@@ -280,7 +280,8 @@ public final class FailedStepResolver {
     }
 
     private void drop(ApplyStep step, long decidedAt) {
-        LOG.warn("the members have dropped a failed command of entry {}; rebuilding the state without it", step.index());
+        LOG.warn(
+                "the members have dropped a failed command of entry {}; rebuilding the state without it", step.index());
         pending = null;
         owedDecisions.remove(step);
         policies.set(step, Policy.DROP, decidedAt);

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
@@ -145,7 +146,9 @@ final class SimNodeConfigurer {
             return;
         }
         if (profile.happens(machines, SimFaultKind.MACHINE_ERROR)) {
-            throw mayOverflowStack(process, index) ? new StackOverflowError("simulated") : new OutOfMemoryError("simulated");
+            throw mayOverflowStack(process, index)
+                    ? new StackOverflowError("simulated")
+                    : new OutOfMemoryError("simulated");
         }
     }
 
@@ -154,7 +157,11 @@ final class SimNodeConfigurer {
      * not expect. So only one host overflows its stack, and only if that host is no quorum on its own.
      */
     private boolean mayOverflowStack(SimProcess process, long index) {
-        Configuration configuration = process.core().configuration();
+        ConsensusView core = process.core();
+        if (core == null) {
+            return false;
+        }
+        Configuration configuration = core.configuration();
         if (configuration.index() >= index
                 || configuration.members().stream()
                         .anyMatch(member -> configuration.isQuorum(store -> store == member.storeId()))) {
