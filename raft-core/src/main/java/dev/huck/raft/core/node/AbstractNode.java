@@ -149,8 +149,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        return new MetricsCatalog(host().metrics(), cluster(), clients().counters(), host().transport())
-                .read(health());
+        return new MetricsCatalog(host().metrics(), cluster(), clients().counters(), host().transport()).read(health());
     }
 
     @Override

@@ -138,7 +138,10 @@ public final class MetricsCatalog {
                     "Free space on the disk of the node's directory.",
                     now -> now.count("disk_free_bytes")),
             // health
-            gauge("ready", "Whether this node is ready for clients, as /readyz reports.", now -> flag(now.health.isReady())),
+            gauge(
+                    "ready",
+                    "Whether this node is ready for clients, as /readyz reports.",
+                    now -> flag(now.health.isReady())),
             gauge(
                     "snapshots_failing",
                     "Whether this node's last attempt to take a snapshot failed.",

@@ -22,7 +22,8 @@ class BlockedNodeHealthTest {
                 served.await("a failed check", status -> served.node.health().hasFailed(Health.THREADS));
                 for (String path : new String[] {"/livez", "/readyz", "/readyz?noleader"}) {
                     String answer = served.get(path);
-                    assertTrue(answer.startsWith("HTTP/1.1 503 ") && answer.contains("[-] threads: a listener"), answer);
+                    assertTrue(
+                            answer.startsWith("HTTP/1.1 503 ") && answer.contains("[-] threads: a listener"), answer);
                 }
             } finally {
                 released.complete(true);

@@ -94,7 +94,9 @@ public final class ReadinessCheck {
         }
         boolean hasCaughtUp = status.appliedIndex() >= cluster.catchUpIndex();
         return new Check(
-                "cluster", hasCaughtUp, hasCaughtUp ? "is a member" : "has not caught up with a leader since its start");
+                "cluster",
+                hasCaughtUp,
+                hasCaughtUp ? "is a member" : "has not caught up with a leader since its start");
     }
 
     private static Check checkLog(ClusterAdmin cluster) {
