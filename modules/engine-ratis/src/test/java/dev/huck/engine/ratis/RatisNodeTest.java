@@ -90,8 +90,8 @@ class RatisNodeTest {
                         }));
         try (Node first = Node.open(options("ratis", "a").build(), machines)) {
             assertTrue(first.awaitLeader(RatisTestNodes.TIMEOUT).isPresent());
-            try (Node second =
-                            Node.open(options("ratis", "b").join(first.address()).build(), machines);
+            try (Node second = Node.open(
+                            options("ratis", "b").join(first.address()).build(), machines);
                     Client client = second.client()) {
                 assertEquals(1, sendCommand(second, "add"));
                 String reply = client.send("fail").toCompletableFuture().join().toString();

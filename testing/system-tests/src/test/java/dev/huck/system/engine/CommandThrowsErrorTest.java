@@ -193,7 +193,8 @@ class CommandThrowsErrorTest {
         awaitLetters("", 1);
         isAlwaysFragile = false;
         assertEquals(first, send(0, "raft", "session", "do", session, 1, 1, "fragile", "X"));
-        assertEquals("a", send(0, "raft", "session", "do", session, 2, 2, "add", "a").asString());
+        assertEquals(
+                "a", send(0, "raft", "session", "do", session, 2, 2, "add", "a").asString());
     }
 
     @Test
