@@ -73,7 +73,7 @@ public final class EventStreamBenchCommand implements Callable<Integer> {
                     "node that leads",
                     () -> OneShotClient.call(name, "RAFT", "READY").contains("+OK") ? node : null);
             double together = 0;
-            try (EventStreamClients audience = new EventStreamClients(address)) {
+            try (EventStreamLoadClients audience = new EventStreamLoadClients(address)) {
                 audience.openStreams(streams);
                 for (int i = 0; i < silent; i++) {
                     audience.openUnreadStream();
@@ -92,7 +92,7 @@ public final class EventStreamBenchCommand implements Callable<Integer> {
                 }
             }
             if (idle > 0) {
-                try (EventStreamClients noStreams = new EventStreamClients(address)) {
+                try (EventStreamLoadClients noStreams = new EventStreamLoadClients(address)) {
                     noStreams.idle(CLOSE_DELAY_NANOS);
                     double alone = idle(noStreams, node);
                     out.printf(
@@ -108,13 +108,13 @@ public final class EventStreamBenchCommand implements Callable<Integer> {
     }
 
     /** Returns the percentage of a core that the node uses while nothing changes. */
-    private double idle(EventStreamClients audience, Process node) throws IOException {
+    private double idle(EventStreamLoadClients audience, Process node) throws IOException {
         Duration before = cpuTime(node);
         audience.idle(TimeUnit.SECONDS.toNanos(idle));
         return 100 * cpuTime(node).minus(before).toNanos() / 1e9 / idle;
     }
 
-    private static long[] measure(EventStreamClients audience, int changes) throws IOException {
+    private static long[] measure(EventStreamLoadClients audience, int changes) throws IOException {
         long[] nanos = new long[changes];
         for (int i = 0; i < changes; i++) {
             nanos[i] = audience.measureChange();

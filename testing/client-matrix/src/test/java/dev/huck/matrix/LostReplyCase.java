@@ -18,7 +18,7 @@ record LostReplyCase(RedisClientMatrixRow row, String settings, boolean repeats)
     private static final String DEFAULTS = "defaults";
     private static final int TIMEOUT_SECONDS = 20;
     private static final JavaRedisClientFactory JAVA = new JavaRedisClientFactory(null);
-    private static final RedisCliClientFactory CLI = new RedisCliClientFactory(null);
+    private static final RedisCliProcessClientFactory CLI = new RedisCliProcessClientFactory(null);
 
     static List<LostReplyCase> all() {
         List<LostReplyCase> all = new ArrayList<>();

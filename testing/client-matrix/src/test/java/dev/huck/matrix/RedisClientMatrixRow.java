@@ -39,7 +39,7 @@ record RedisClientMatrixRow(String client, ClientConnectionMode mode, String pro
      */
     static List<RedisClientMatrixRow> all(ClientMatrixClusterVariant variant, @Nullable ClientCredentials login) {
         JavaRedisClientFactory java = new JavaRedisClientFactory(login);
-        RedisCliClientFactory cli = new RedisCliClientFactory(login);
+        RedisCliProcessClientFactory cli = new RedisCliProcessClientFactory(login);
         List<RedisClientMatrixRow> rows = new ArrayList<>();
         for (ClientConnectionMode mode : ClientConnectionMode.values()) {
             boolean isCluster = mode == ClientConnectionMode.CLUSTER;

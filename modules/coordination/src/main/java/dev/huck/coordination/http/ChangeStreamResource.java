@@ -31,7 +31,7 @@ final class ChangeStreamResource {
         // A reconnecting browser repeats its original URL, and sends its real position in the Last-Event-ID header.
         String last = request.header("last-event-id").orElse(after);
         if (last != null && !last.matches("\\d{1,18}")) {
-            return CommandErrorResponses.badRequest("the last event's id is a number");
+            return CommandErrorHttpMapper.badRequest("the last event's id is a number");
         }
         // A user who may not read the key may not read its changes.
         Command newest = TreeChangeBroadcaster.newest(KeysHttpResource.path(request), withChildren);
@@ -41,7 +41,7 @@ final class ChangeStreamResource {
             if (window == null) {
                 return CompletableFuture.completedFuture(
                         answer.outcome() == Answer.Outcome.ANSWERED
-                                ? CommandErrorResponses.of(answer)
+                                ? CommandErrorHttpMapper.of(answer)
                                 : unavailable(request));
             }
             return last == null

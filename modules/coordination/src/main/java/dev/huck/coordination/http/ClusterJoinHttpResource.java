@@ -22,7 +22,7 @@ final class ClusterJoinHttpResource implements Resource {
     public CompletionStage<Response> answer(Request request) {
         String address = JsonCodec.field(request.body(), "address");
         if (address == null) {
-            return CommandErrorResponses.badRequest(
+            return CommandErrorHttpMapper.badRequest(
                     "send JSON with the new node's address, such as {\"address\": \"10.0.0.4:7481\"}");
         }
         return request.atLeader(Command.of("raftaddpeer", address), Response.of(200, "application/json", "{}"));

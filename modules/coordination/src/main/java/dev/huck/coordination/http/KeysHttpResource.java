@@ -60,7 +60,7 @@ final class KeysHttpResource implements Resource {
             }
             return request.method().equals("DELETE") ? delete(request) : put(request);
         } catch (IllegalArgumentException e) {
-            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
+            return CommandErrorHttpMapper.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
@@ -110,7 +110,7 @@ final class KeysHttpResource implements Resource {
 
     private static Response answer(Request request, Result result, boolean withChildren) {
         if (result instanceof Result.Error) {
-            return CommandErrorResponses.of(Answer.of(result));
+            return CommandErrorHttpMapper.of(Answer.of(result));
         }
         if (result instanceof Result.Nil) {
             return Response.text(404, path(request) + " does not exist")
@@ -177,7 +177,7 @@ final class KeysHttpResource implements Resource {
         Optional<byte[]> value = given.bytes("value");
         boolean isBodyTheValue = request.body().length > 0 && !HttpWriteParameters.isForm(request);
         if (isBodyTheValue == value.isPresent()) {
-            return CommandErrorResponses.badRequest(
+            return CommandErrorHttpMapper.badRequest(
                     "send one value: a form with the field 'value' (curl -d value=…), or any other body"
                             + " with its Content-Type (curl -H 'Content-Type: application/json' --data-binary …)");
         }
@@ -188,7 +188,7 @@ final class KeysHttpResource implements Resource {
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
         return condition.write(request.client(), arguments).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
-                return CommandErrorResponses.of(answer, condition.status())
+                return CommandErrorHttpMapper.of(answer, condition.status())
                         .with(NodeStatusHeaders.headers(request.node()));
             }
             ReplyFields node = ReplyFields.of(answer.result());
@@ -199,7 +199,7 @@ final class KeysHttpResource implements Resource {
 
     private static CompletionStage<Response> delete(Request request) {
         if (request.body().length > 0 && !HttpWriteParameters.isForm(request)) {
-            return CommandErrorResponses.badRequest(
+            return CommandErrorHttpMapper.badRequest(
                     "the body of a DELETE can only be a form with a condition; nothing was changed");
         }
         HttpWritePrecondition condition =
@@ -207,7 +207,7 @@ final class KeysHttpResource implements Resource {
         List<Object> arguments = List.of("delete", path(request));
         return condition.write(request.client(), arguments).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
-                return CommandErrorResponses.of(answer, condition.status())
+                return CommandErrorHttpMapper.of(answer, condition.status())
                         .with(NodeStatusHeaders.headers(request.node()));
             }
             if (answer.result() instanceof Result.Nil) {

@@ -37,19 +37,19 @@ final class LocksHttpResource implements Resource {
     @Override
     public CompletionStage<Response> answer(Request request) {
         if (request.below().length() < 2) {
-            return CommandErrorResponses.badRequest("name a lock, such as /api/locks/abc");
+            return CommandErrorHttpMapper.badRequest("name a lock, such as /api/locks/abc");
         }
         try {
             HttpReadParameters.of(request);
         } catch (IllegalArgumentException e) {
-            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
+            return CommandErrorHttpMapper.badRequest(String.valueOf(e.getMessage()));
         }
         long asked = System.nanoTime();
         Client client = request.client();
         return client.ask(Command.of("session", "open", "ttl", TTL_SECONDS, "label", "http"))
                 .thenCompose(session -> {
                     if (session.result() instanceof Result.Error) {
-                        return CompletableFuture.completedFuture(CommandErrorResponses.of(session));
+                        return CompletableFuture.completedFuture(CommandErrorHttpMapper.of(session));
                     }
                     String id = session.result().asString();
                     Command acquire = LockEventStream.acquire(request.below(), id, "queue");
@@ -62,7 +62,7 @@ final class LocksHttpResource implements Resource {
                 scheduler.client(), request.client(), System::nanoTime, request.below(), session, asked, open);
         if (answer.result() instanceof Result.Error && !LockEventStream.isRetryable(answer)) {
             stream.closed();
-            return CommandErrorResponses.of(answer);
+            return CommandErrorHttpMapper.of(answer);
         }
         stream.onAcquireAnswer(answer);
         return Response.events(stream)

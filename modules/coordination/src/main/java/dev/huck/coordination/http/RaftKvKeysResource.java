@@ -37,7 +37,7 @@ final class RaftKvKeysResource implements Resource {
     public CompletionStage<Response> answer(Request request) {
         String path = request.below().replaceFirst("/$", "");
         if (path.isEmpty()) {
-            return CommandErrorResponses.badRequest("name a key, such as /keys/some-key/");
+            return CommandErrorHttpMapper.badRequest("name a key, such as /keys/some-key/");
         }
         try {
             if (request.method().equals("GET")) {
@@ -50,14 +50,14 @@ final class RaftKvKeysResource implements Resource {
             }
             return put(request, path);
         } catch (IllegalArgumentException e) {
-            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
+            return CommandErrorHttpMapper.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
     private static CompletionStage<Response> put(Request request, String path) {
         String value = JsonCodec.field(request.body(), "value");
         if (value == null) {
-            return CommandErrorResponses.badRequest(
+            return CommandErrorHttpMapper.badRequest(
                     "send JSON with a text, such as {\"value\": \"some-value\"}; nothing was changed");
         }
         HttpWriteParameters given = new HttpWriteParameters(request, JsonCodec.fields(request.body()));
@@ -67,14 +67,14 @@ final class RaftKvKeysResource implements Resource {
         return condition
                 .write(request.client(), arguments)
                 .thenApply(answer -> answer.result() instanceof Result.Error
-                        ? CommandErrorResponses.of(answer, condition.status())
+                        ? CommandErrorHttpMapper.of(answer, condition.status())
                         : value(value));
     }
 
     /** Converts the reply to {@code KEY GET} into a response. A missing key is returned as an empty string. */
     private static Response toResponse(Answer answer) {
         if (answer.result() instanceof Result.Error) {
-            return CommandErrorResponses.of(answer);
+            return CommandErrorHttpMapper.of(answer);
         }
         byte[] value = answer.result() instanceof Result.Nil
                 ? null

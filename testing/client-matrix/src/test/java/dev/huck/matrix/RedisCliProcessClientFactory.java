@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Creates test clients for the different ways of using redis-cli. */
-final class RedisCliClientFactory {
+final class RedisCliProcessClientFactory {
     private final @Nullable ClientCredentials login;
 
     /** Creates a factory whose clients use TLS and authenticate, unless the credentials are null. */
-    RedisCliClientFactory(@Nullable ClientCredentials login) {
+    RedisCliProcessClientFactory(@Nullable ClientCredentials login) {
         this.login = login;
     }
 

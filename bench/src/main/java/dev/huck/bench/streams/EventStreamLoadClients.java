@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * Reads many HTTP event streams from one node. It uses one thread and does little work, because it shares the
  * processors with the node.
  */
-final class EventStreamClients implements Closeable {
+final class EventStreamLoadClients implements Closeable {
     /**
      * A marker that occurs once in each changed value and nowhere else, so that changes can be counted without parsing.
      */
@@ -56,7 +56,7 @@ final class EventStreamClients implements Closeable {
         }
     }
 
-    EventStreamClients(InetSocketAddress node) throws IOException {
+    EventStreamLoadClients(InetSocketAddress node) throws IOException {
         this.node = node;
         this.writer = connect();
         writer.setOption(StandardSocketOptions.TCP_NODELAY, true);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RespClientTest {
+class RespConnectionHandlingTest {
     private TransportFixture served;
 
     @BeforeEach

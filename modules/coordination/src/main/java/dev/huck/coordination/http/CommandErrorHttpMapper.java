@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
  * Converts the error replies of the coordination service into HTTP responses. {@link Response#error} converts the
  * errors of the engine.
  */
-final class CommandErrorResponses {
-    private CommandErrorResponses() {}
+final class CommandErrorHttpMapper {
+    private CommandErrorHttpMapper() {}
 
     /**
      * Returns the HTTP response for a failed command.
