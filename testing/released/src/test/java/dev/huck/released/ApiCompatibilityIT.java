@@ -30,6 +30,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.NotFoundException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -113,13 +115,27 @@ class ApiCompatibilityIT {
 
         assertFalse(classes.isEmpty(), "no class was compared");
         List<JApiClass> broken = classes.stream()
+                .filter(type ->
+                        type.getOldClass().map(ApiCompatibilityIT::isAccessible).orElse(true))
                 .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
                 .collect(Collectors.toCollection(ArrayList::new));
         assertTrue(broken.isEmpty(), () -> {
             Options report = Options.newDefault();
             report.setOutputOnlyModifications(true);
-            return new StdoutOutputGenerator(report, broken).generate();
+            return broken.stream().map(JApiClass::getFullyQualifiedName).toList() + "\n"
+                    + new StdoutOutputGenerator(report, broken).generate();
         });
+    }
+
+    /** The types nested in a package-private interface are public, but no program can name them. */
+    private static boolean isAccessible(CtClass type) {
+        try {
+            CtClass outer = type.getDeclaringClass();
+            return (type.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+                    && (outer == null || isAccessible(outer));
+        } catch (NotFoundException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** A switch without a default stops compiling when a subtype or constant is added. japicmp does not report that. */

@@ -50,8 +50,7 @@ class ByteConnectionTest {
         }
 
         private void recordEvent(String event) {
-            Consumer<String> then =
-                    onEvent; // Read the callback first: a test that has seen the event may replace it.
+            Consumer<String> then = onEvent; // Read the callback first: a test that has seen the event may replace it.
             events.add(event);
             then.accept(event);
         }
