@@ -100,9 +100,9 @@ final class DisconnectingClientsWorkload implements StormProgram {
             return; // Not all members support the command yet.
         }
         if (command.name().equals("blpop")) {
-            hasMetOlderMember =
-                    true; // No element is pushed to a list while its client is connected, so a reply means that the
-            // command did not block.
+            // No element is pushed to a list while its client is connected, so a reply means that the command did not
+            // block.
+            hasMetOlderMember = true;
         } else if (command.name().equals("rpush")) {
             pushed.add(command.string(0));
         } else if (command.name().equals("lpop") && (answer != null || !isLossExcused())) {

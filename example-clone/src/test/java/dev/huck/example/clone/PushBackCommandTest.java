@@ -49,8 +49,9 @@ class PushBackCommandTest {
     @ValueSource(
             strings = {"BLMPOP 0 1 list LEFT COUNT 9", "BLMPOP 0 1 list RIGHT COUNT 9", "BZMPOP 0 1 set MIN COUNT 9"})
     void largePopIsPushedBackInSeveralCommands(String pop) {
-        node.line("config-set redeliver-after 0"); // With redelivery on, the elements would be in the replicated state,
-        // and one short command would push them back.
+        // With redelivery on, the elements would be in the replicated state, and one short command would push them
+        // back.
+        node.line("config-set redeliver-after 0");
         for (int i = 0; i < 10; i++) {
             node.send("RPUSH", "list", i + "x".repeat(100_000));
             node.send("ZADD", "set", i, i + "x".repeat(100_000));

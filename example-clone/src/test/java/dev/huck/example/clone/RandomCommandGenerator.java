@@ -195,12 +195,8 @@ final class RandomCommandGenerator {
             words.set(from + 1, any(bounds));
         }
         if (spec.name().startsWith("sort") && words.contains("BY")) {
-            words.set(
-                    0,
-                    "list"
-                            + random.nextInt(
-                                    3)); // Use a list, because a set has no defined order for elements with equal
-            // weights.
+            // Use a list, because a set has no defined order for elements with equal weights.
+            words.set(0, "list" + random.nextInt(3));
         }
         int weights = words.indexOf("WEIGHTS");
         if (weights > 0 && random.nextInt(10) > 0) { // Generate exactly one weight for each key.
@@ -219,14 +215,12 @@ final class RandomCommandGenerator {
             words.add(random.nextInt(words.size() + 1), any(TEXTS));
         }
         if (spec.name().endsWith("scan") && !words.isEmpty()) {
-            words.addAll(List.of(
-                    "COUNT",
-                    "100000")); // Scan everything in one page, because the cursors of two servers are not comparable.
+            // Scan everything in one page, because the cursors of two servers are not comparable.
+            words.addAll(List.of("COUNT", "100000"));
         }
         if (spec.flags().contains("blocking") && !words.isEmpty()) {
-            words.set(
-                    spec.name().endsWith("mpop") ? 0 : words.size() - 1,
-                    any(TIMEOUTS)); // Blocking commands get only short timeouts.
+            // Blocking commands get only short timeouts.
+            words.set(spec.name().endsWith("mpop") ? 0 : words.size() - 1, any(TIMEOUTS));
         }
         return Command.of(
                 spec.name(),

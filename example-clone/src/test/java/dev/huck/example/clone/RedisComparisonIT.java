@@ -85,8 +85,8 @@ class RedisComparisonIT {
     @BeforeEach
     void startRedis() throws Exception {
         RequiredPrograms.require("redis-server");
-        redis = new ReferenceRedisServer(
-                folder, "--hz", "500"); // Redis checks the timeouts of blocked clients only this many times a second.
+        // Redis checks the timeouts of blocked clients only this many times a second.
+        redis = new ReferenceRedisServer(folder, "--hz", "500");
     }
 
     @AfterEach
@@ -168,8 +168,8 @@ class RedisComparisonIT {
                 if (client.inTransaction || different.size() == MAX_REPORTED_DIFFERENCES) {
                     break;
                 }
-                redis.ask(Command.of(
-                        "FLUSHALL")); // Start again with empty data, to find further differences in other commands.
+                // Start again with empty data, to find further differences in other commands.
+                redis.ask(Command.of("FLUSHALL"));
                 node.send("FLUSHALL");
                 continue;
             }

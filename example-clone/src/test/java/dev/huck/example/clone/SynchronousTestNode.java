@@ -261,8 +261,8 @@ final class SynchronousTestNode implements TestCommandSender {
                 return ask(routing.other);
             }
             if (routing.readsEarly) {
-                append(new byte[0]); // The read depends on the current time, so that time must be written to the log
-                // first.
+                // The read depends on the current time, so that time must be written to the log first.
+                append(new byte[0]);
                 reply = new RecordedReply();
                 new CommandPass(reply, this, new LoggedCommand(log.size(), new byte[0], written, version))
                         .read(routing.reader, routing.argument);

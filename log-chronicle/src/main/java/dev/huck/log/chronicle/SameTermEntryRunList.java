@@ -35,9 +35,8 @@ final class SameTermEntryRunList {
         int start = from;
         int end = to;
         if (end == target.length || target[end] != null) {
-            target = Arrays.copyOf(
-                    Arrays.copyOfRange(array, from, to),
-                    Math.max(MIN_CAPACITY, 2 * size())); // Leaves free slots for later appends.
+            // Leaves free slots for later appends.
+            target = Arrays.copyOf(Arrays.copyOfRange(array, from, to), Math.max(MIN_CAPACITY, 2 * size()));
             start = 0;
             end = size();
         }

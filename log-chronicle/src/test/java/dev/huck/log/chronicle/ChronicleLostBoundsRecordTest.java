@@ -39,8 +39,8 @@ class ChronicleLostBoundsRecordTest {
             store.truncateSuffix(51);
             store.append(ChronicleTestLogs.entries(51, 79, 2));
             store.sync();
-            store.append(
-                    ChronicleTestLogs.entries(80, 80, 2)); // This record shows that the earlier entries were synced.
+            // This record shows that the earlier entries were synced.
+            store.append(ChronicleTestLogs.entries(80, 80, 2));
             store.sync();
         }
     }
@@ -118,8 +118,8 @@ class ChronicleLostBoundsRecordTest {
         writeTruncatedLogIn("again");
         truncation = ChronicleTestLogs.find(directory, ChronicleRecordType.BOUNDS, 50);
         damage(truncation);
-        damage(ChronicleTestLogs.find(
-                directory, ChronicleRecordType.SEGMENT, 80)); // This record was written when the log was closed.
+        // This record was written when the log was closed.
+        damage(ChronicleTestLogs.find(directory, ChronicleRecordType.SEGMENT, 80));
         Files.write(directory.resolve(ChronicleSyncMarker.FILE), new byte[9]);
         assertThrows(CorruptLogException.class, () -> ChronicleTestLogs.open(directory));
         wipe(truncation, ChronicleTestLogs.find(directory, ChronicleRecordType.ENTRY, 71));

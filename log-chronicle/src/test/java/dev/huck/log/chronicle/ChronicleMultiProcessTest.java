@@ -62,8 +62,8 @@ class ChronicleMultiProcessTest {
             try (BufferedReader out = process.inputReader()) {
                 assertEquals("opened", out.readLine());
                 assertEquals("process 1, last " + start, out.readLine());
-                process.toHandle()
-                        .destroyForcibly(); // Process.destroyForcibly would close the stream that is read here.
+                // Process.destroyForcibly would close the stream that is read here.
+                process.toHandle().destroyForcibly();
                 assertEquals(null, out.readLine(), "the killed process must have exited");
             } finally {
                 process.destroyForcibly();

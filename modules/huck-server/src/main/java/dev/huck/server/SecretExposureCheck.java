@@ -57,8 +57,8 @@ record SecretExposureCheck(List<String> arguments, Map<String, SettingValue> giv
         try {
             return Files.getPosixFilePermissions(Path.of(file)).contains(PosixFilePermission.OTHERS_READ);
         } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
-            return false; // A missing file is reported elsewhere. Windows has no POSIX permissions, so there is no
-            // warning there.
+            // A missing file is reported elsewhere. Windows has no POSIX permissions, so there is no warning there.
+            return false;
         }
     }
 }

@@ -61,9 +61,8 @@ class CertificateReloadTest {
                 TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
             byte[] oldKey = Files.readAllBytes(directory.resolve("a.key"));
             byte[] newKey;
-            synchronized (
-                    ((RedconTransport) served.transport)
-                            .tls) { // The lock keeps out the node's own check, which runs once a second.
+            // The lock keeps out the node's own check, which runs once a second.
+            synchronized (((RedconTransport) served.transport).tls) {
                 certificates.files("a", TestCertificateAuthority.forLocalhost("new"));
                 newKey = Files.readAllBytes(directory.resolve("a.key"));
                 Files.write(directory.resolve("a.key"), oldKey);

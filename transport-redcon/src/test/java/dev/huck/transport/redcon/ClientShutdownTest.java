@@ -28,8 +28,8 @@ class ClientShutdownTest {
                 client.getOutputStream().write("PING\r\n".repeat(100).getBytes(US_ASCII));
                 CompletableFuture<Void> closed = CompletableFuture.runAsync(served.transport::close);
                 assertEquals(-1, client.getInputStream().read());
-                client.getOutputStream()
-                        .write("PING\r\n".getBytes(US_ASCII)); // The client has not noticed the close yet.
+                // The client has not noticed the close yet.
+                client.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
                 client.shutdownOutput();
                 closed.get(10, TimeUnit.SECONDS);
                 assertEquals(1, served.engine.executed.size());

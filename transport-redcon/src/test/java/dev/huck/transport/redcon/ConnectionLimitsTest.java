@@ -302,9 +302,8 @@ class ConnectionLimitsTest {
             for (int i = 0; i < 9; i++) {
                 RawSocketClient slow = served.connect();
                 slow.socket.setReceiveBufferSize(4096);
-                slow.ask(
-                        "ZEROS 7000000\r\n",
-                        10); // Once the reply has begun to arrive, all of it has been charged to the budget.
+                // Once the reply has begun to arrive, all of it has been charged to the budget.
+                slow.ask("ZEROS 7000000\r\n", 10);
             }
             assertEquals(
                     8_000_012,
@@ -319,8 +318,8 @@ class ConnectionLimitsTest {
             for (int i = 0; i < 20; i++) {
                 RawSocketClient wire = served.connect();
                 wire.socket.setReceiveBufferSize(4096);
-                wire.send("ZEROS 1000000\r\n"
-                        .repeat(6)); // The replies fit one client's limit, but together exceed the shared budget.
+                // The replies fit one client's limit, but together exceed the shared budget.
+                wire.send("ZEROS 1000000\r\n".repeat(6));
                 slow.add(wire);
             }
             RawSocketClient other = served.connect();

@@ -27,8 +27,8 @@ final class BenchmarkedNodeProcess {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.add("-Dlogback.configurationFile=huck-bench-logback.xml"); // Some libraries would otherwise log every
-        // command.
+        // Some libraries would otherwise log every command.
+        command.add("-Dlogback.configurationFile=huck-bench-logback.xml");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PeerProcessMain.class.getName()));
         command.addAll(List.of(
                 library.name(),

@@ -92,8 +92,8 @@ final class BTreeBranchNode extends BTreeNode {
 
     private boolean fitTogether(int left) {
         if (children[left].size() == 0) {
-            return false; // The empty child is dropped next. Merging an empty branch would leave a separator key
-            // without a child.
+            // The empty child is dropped next. Merging an empty branch would leave a separator key without a child.
+            return false;
         }
         // The merged node is at most half full, so that the next few writes do not split it again.
         return children[left].size() + children[left + 1].size() <= CopyOnWriteBTree.CAPACITY / 2;

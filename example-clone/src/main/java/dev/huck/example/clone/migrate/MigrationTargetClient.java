@@ -64,8 +64,8 @@ final class MigrationTargetClient {
                 } else if (System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
                     throw new MigrationException("the cluster has accepted no request for " + RETRY_TIMEOUT.toMinutes()
                             + " minutes (" + why + ")");
-                } else if (failures % 200
-                        == 2) { // The first failure is not reported, because the import may simply have ended.
+                } else if (failures % 200 == 2) {
+                    // The first failure is not reported, because the import may simply have ended.
                     report.accept("trying again (" + why + ")");
                 }
                 switchNode(MigrationException.reason(e));

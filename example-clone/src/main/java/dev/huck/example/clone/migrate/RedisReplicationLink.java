@@ -86,8 +86,8 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         super.connect();
         replyParser = new ReplyParser(inputStream) {
             @Override
-            public Object parse(OffsetHandler counter)
-                    throws IOException { // The library calls this overload only to read replicated commands.
+            // The library calls this overload only to read replicated commands.
+            public Object parse(OffsetHandler counter) throws IOException {
                 long[] length = {0};
                 if (!(super.parse((OffsetHandler) bytes -> length[0] = bytes) instanceof Object[] words)) {
                     throw new IOException("the source has sent data that is not a command");

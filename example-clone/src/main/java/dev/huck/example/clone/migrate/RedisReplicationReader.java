@@ -67,10 +67,8 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
                 throw new MigrationException(source + " can't be followed: " + e.getMessage());
             } catch (IOException e) {
                 onConnectionLost(MigrationException.reason(e));
-            } catch (
-                    AssertionError
-                            e) { // The library's error message is not shown, because it may contain a hash of the
-                // password.
+            } catch (AssertionError e) {
+                // The library's error message is not shown, because it may contain a hash of the password.
                 throw new MigrationException(
                         source + " does not let this user be a replica; it needs +ping +replconf +psync");
             }

@@ -44,9 +44,8 @@ final class LzfDecompressor {
                 return -1;
             }
             for (int i = 0; out != null && i < length; i++) {
-                out[(int) to + i] = out[
-                        (int) from
-                                + i]; // The copy goes byte by byte because a back-reference may overlap its own output.
+                // The copy goes byte by byte because a back-reference may overlap its own output.
+                out[(int) to + i] = out[(int) from + i];
             }
             to += length;
         }

@@ -89,8 +89,8 @@ public final class CommandHeapGuard {
 
     /** Like {@link #checkGrowth}, for a copy of an existing value. */
     public void checkCopy(LongSupplier size) {
-        if (growthLimit()
-                < dataBytes()) { // Otherwise any value fits, and measuring a value takes as long as copying it.
+        // Otherwise any value fits, and measuring a value takes as long as copying it.
+        if (growthLimit() < dataBytes()) {
             checkGrowth(size.getAsLong());
         }
     }

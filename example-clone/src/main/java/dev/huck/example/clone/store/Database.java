@@ -170,9 +170,8 @@ public final class Database {
         if (ExpiryIndex.isExpired(context, value.deadline())) {
             current.discard(key);
             if (value.hasCollection()) {
-                current.elements
-                        .collection(value.collection())
-                        .clear(); // The elements of the new value may not have belonged to the key yet.
+                // The elements of the new value may not have belonged to the key yet.
+                current.elements.collection(value.collection()).clear();
             }
         } else {
             current.put(key, value);
@@ -309,8 +308,8 @@ public final class Database {
         recordAccess(context, key);
         if (notifications.isEnabled()) {
             if (ExpiryIndex.isExpired(context, current.deadline(key))) {
-                notifications.send(
-                        context, 'x', "expired", key); // The expired key is overwritten before a tick has removed it.
+                // The expired key is overwritten before a tick has removed it.
+                notifications.send(context, 'x', "expired", key);
             }
             notifications.beforeChange(context, key);
         }

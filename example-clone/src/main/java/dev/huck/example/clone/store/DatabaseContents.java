@@ -69,9 +69,8 @@ public final class DatabaseContents {
 
     /** Changes the content of a collection and keeps its expiry time. */
     void update(byte[] key, StoredValue old, byte[] content) {
-        if (!Arrays.equals(
-                old.content(),
-                content)) { // If the content is equal, only entries in the collection store have changed.
+        // If the content is equal, only entries in the collection store have changed.
+        if (!Arrays.equals(old.content(), content)) {
             keys.putMarked(key, old.withContent(content).encode());
         }
     }

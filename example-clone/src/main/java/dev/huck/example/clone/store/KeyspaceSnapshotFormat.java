@@ -256,8 +256,8 @@ public final class KeyspaceSnapshotFormat {
                 writeBytes(value.content(), 0, value.content().length);
                 return;
             }
-            byte[] content = value.withCollection(StoredValue.NO_COLLECTION)
-                    .content(); // The collection number is omitted because it differs between nodes.
+            // The collection number is omitted because it differs between nodes.
+            byte[] content = value.withCollection(StoredValue.NO_COLLECTION).content();
             writeBytes(content, 0, content.length);
             out.writeLong(CollectionElementStore.size(elements, value.collection()));
             CollectionElementStore.visit(elements, value.collection(), this::element);

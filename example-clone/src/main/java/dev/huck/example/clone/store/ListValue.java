@@ -79,9 +79,8 @@ public final class ListValue {
     public void visit(IndexRange range, Consumer<byte[]> visitor) {
         long number = first;
         long before = 0;
-        if (range.from()
-                > size / 2) { // The range starts in the second half of the list, so search for its first chunk from
-            // the end.
+        // The range starts in the second half of the list, so search for its first chunk from the end.
+        if (range.from() > size / 2) {
             number = last;
             before = size - chunk(number).size();
             while (before > range.from()) {
@@ -89,9 +88,8 @@ public final class ListValue {
                 before -= chunk(number).size();
             }
         }
-        long count = Math.min(
-                range.count(),
-                size - range.from()); // The count is capped because the chunks of another list follow in the tree.
+        // The count is capped because the chunks of another list follow in the tree.
+        long count = Math.min(range.count(), size - range.from());
         chunks.visit(chunkKey(number), ListChunk.elementVisitor(range.from() - before, count, visitor));
     }
 

@@ -126,8 +126,8 @@ public record ReplicatedSettings(
             for (int i = size.group(2).isEmpty() ? 0 : "kmg".indexOf(size.group(2)) + 1; i > 0; i--) {
                 unit *= size.group(3).isEmpty() ? 1000 : 1024;
             }
-            long number =
-                    Long.parseUnsignedLong(size.group(1)); // The number is negative if it overflows a signed long.
+            // The number is negative if it overflows a signed long.
+            long number = Long.parseUnsignedLong(size.group(1));
             if (number >= 0 && number <= Long.MAX_VALUE / unit) {
                 return number * unit;
             }

@@ -151,8 +151,8 @@ class LockFailureScenariosTest {
         acquire(ALICE, 1);
         log.advanceSeconds(9.9);
         log.ask("SESSION RENEW " + ALICE);
-        log.advanceSeconds(
-                1); // A leader's tick only advances the time. The state machine decides which leases have expired.
+        // A leader's tick only advances the time. The state machine decides which leases have expired.
+        log.advanceSeconds(1);
         assertTrue(log.feature.holds("/job", 1));
     }
 

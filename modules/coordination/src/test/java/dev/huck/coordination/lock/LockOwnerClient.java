@@ -80,8 +80,8 @@ final class LockOwnerClient implements StormProgram {
 
     private @Nullable Command control(long nanos) {
         Command held = token == 0 || isReleasing ? null : pendingAcquire;
-        if (held != null
-                && !held.is(2, "SHARED")) { // The client also writes after a pause, whose length it does not know.
+        // The client also writes after a pause, whose length it does not know.
+        if (held != null && !held.is(2, "SHARED")) {
             resource.write(held.string(1), token, session, hasReliableClocks && nanos < renewedAt + TTL - MARGIN);
         }
         if (!isFinishing && random.nextInt(100) == 0) {

@@ -100,10 +100,8 @@ final class ClusterInvitationHandler {
     void onRatisStopped() throws IOException {
         Invitation invitation = accepted;
         if (invitation != null && isUnused()) {
-            folder.setCluster(
-                    null,
-                    JoinMode.JOINED); // Clear the cluster id first, so that a crash can't leave a partly deleted log in
-            // use.
+            // Clear the cluster id first, so that a crash can't leave a partly deleted log in use.
+            folder.setCluster(null, JoinMode.JOINED);
             disk.deleteFolder(RatisServer.LOG_FOLDER);
             disk.forceFolder("");
             folder.setCluster(invitation.cluster(), invitation.as());

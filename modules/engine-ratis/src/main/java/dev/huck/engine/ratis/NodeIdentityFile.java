@@ -72,10 +72,9 @@ final class NodeIdentityFile {
             throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
         }
         if (lines.get(2).equals("-")) {
-            return create(
-                    directory,
-                    newIdentity); // No cluster knows this node yet, so it may take a new identity: a cluster may have
-            // refused its id or address.
+            // No cluster knows this node yet, so it may take a new identity: a cluster may have refused its id or
+            // address.
+            return create(directory, newIdentity);
         }
         RatisMemberId name = RatisMemberId.parse(lines.get(1));
         RatisUnsupportedFeatures.refuse(

@@ -217,10 +217,8 @@ final class RatisClusterAdmin implements ClusterAdmin {
 
     @Override
     public CompletionStage<Long> snapshot() {
-        requireWired(parts)
-                .founder()
-                .markUsed(); // Otherwise the snapshot file might appear after the node has abandoned its cluster for
-        // another.
+        // Otherwise the snapshot file might appear after the node has abandoned its cluster for another.
+        requireWired(parts).founder().markUsed();
         return requireWired(parts).snapshots().take();
     }
 

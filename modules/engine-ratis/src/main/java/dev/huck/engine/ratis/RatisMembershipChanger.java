@@ -128,9 +128,8 @@ final class RatisMembershipChanger {
 
     private boolean isMember() {
         Map<RatisMemberId, Boolean> members = learnerFlags(ratis.members());
-        return members.containsKey(folder.name())
-                && members.containsValue(
-                        false); // A new learner's initial configuration holds only itself and no voter.
+        // A new learner's initial configuration holds only itself and no voter.
+        return members.containsKey(folder.name()) && members.containsValue(false);
     }
 
     private boolean requestJoin() throws IOException {

@@ -324,9 +324,8 @@ final class RatisServer implements AutoCloseable {
                     .findAny()
                     .orElseThrow(() -> new IOException(address + " belongs to no cluster")));
         } catch (StatusRuntimeException e) {
-            throw new IOException(
-                    address + " does not answer: " + e.getMessage(),
-                    e); // Ratis's other calls convert this gRPC exception themselves.
+            // Ratis's other calls convert this gRPC exception themselves.
+            throw new IOException(address + " does not answer: " + e.getMessage(), e);
         }
     }
 

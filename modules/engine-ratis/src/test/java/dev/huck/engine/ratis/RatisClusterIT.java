@@ -93,10 +93,8 @@ class RatisClusterIT {
         // The member list shows a node before its change is complete. A no-op change waits for the completion.
         await(0, "RAFT PROMOTE 0", "+OK"::equals);
         for (int number = 0; number < 3; number++) {
-            await(
-                    number,
-                    "RAFT SESSION OPEN",
-                    reply -> reply.matches(":?\\d+|-READONLY.*")); // Any write would do here.
+            // Any write would do here.
+            await(number, "RAFT SESSION OPEN", reply -> reply.matches(":?\\d+|-READONLY.*"));
         }
         assertEquals("engine ratis", sendCommand(0, "RAFT INFO engine"));
     }

@@ -60,8 +60,8 @@ class RatisJoinTest {
                 Node learner =
                         startMember(options("b", "b").join(first.address()).learner(true))) {
             assertRefused("id a", "a", options("a", "c").join(learner.address()));
-            String unusedAddress = "127.0.0.1:"
-                    + FreeRatisPorts.next(); // The first address does not answer, so the node tries the second.
+            // The first address does not answer, so the node tries the second.
+            String unusedAddress = "127.0.0.1:" + FreeRatisPorts.next();
             try (Node third = startMember(options("c", "c").join(unusedAddress + "," + learner.address()))) {
                 assertEquals(List.of("a", "b", "c"), ids(third));
                 assertEquals(2, voters(third));
@@ -128,9 +128,8 @@ class RatisJoinTest {
                 Node embedded =
                         Node.open(options("d", "d").joinsIfInvited(false).build(), CounterState::machine)) {
             startMember(used).close();
-            try (Node again = Node.open(
-                    used.build(),
-                    CounterState::machine)) { // The restarted node has not yet replayed that write from its log.
+            // The restarted node has not yet replayed that write from its log.
+            try (Node again = Node.open(used.build(), CounterState::machine)) {
                 assertRejected("belongs to another cluster, and keeps its data", first, add(again.address()));
                 assertEquals(1, sendCommand(again, "count"));
             }

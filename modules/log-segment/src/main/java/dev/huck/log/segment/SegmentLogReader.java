@@ -122,8 +122,8 @@ final class SegmentLogReader implements Closeable {
         } catch (FileNotFoundException e) {
             recordDamage(segment, segment + " can't be opened: " + e.getMessage());
             if (!Files.notExists(segment.file())) {
-                throw e; // The file exists, so this is not damage: there are too many open files, or a permission is
-                // missing.
+                // The file exists, so this is not damage: there are too many open files, or a permission is missing.
+                throw e;
             }
             return false;
         }

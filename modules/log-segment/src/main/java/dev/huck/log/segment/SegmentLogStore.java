@@ -158,11 +158,8 @@ final class SegmentLogStore extends AbstractLogStore {
         long number = SegmentLogView.newestSegmentNumber(old.segments()) + 1;
         long previousSegment = SegmentLogView.newestSegmentNumber(remaining);
         if (previousSegment == 0 && last.index() > base.index()) {
-            previousSegment = old.segments()
-                    .firstEntry()
-                    .getValue()
-                    .name()
-                    .previousSegment(); // The oldest segment's predecessor is missing, and may be restored.
+            // The oldest segment's predecessor is missing, and may be restored.
+            previousSegment = old.segments().firstEntry().getValue().name().previousSegment();
         }
         LogSegment segment = files.createSegment(new LogSegment.SegmentFileName(
                 number, previousSegment, last.index() + 1, last.term(), base, random.nextInt()));
@@ -207,8 +204,8 @@ final class SegmentLogStore extends AbstractLogStore {
     protected void doSync() throws IOException {
         mutate(() -> {
             if (writer == null && !log.segments().isEmpty()) {
-                startSegment(
-                        base(), last(), last()); // The new segment's name implies that all earlier segments are synced.
+                // The new segment's name implies that all earlier segments are synced.
+                startSegment(base(), last(), last());
             }
             syncRecoveredData();
             if (writer != null && !syncsEachWrite) {

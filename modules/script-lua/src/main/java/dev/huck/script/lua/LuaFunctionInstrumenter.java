@@ -181,8 +181,8 @@ final class LuaFunctionInstrumenter {
             case GET_UPVALUE, SET_UPVALUE -> code.add(instruction + (SandboxHelper.ALL.size() << 23));
             case CLOSURE -> {
                 code.add(instruction);
-                SandboxHelper.ALL.forEach(helper ->
-                        load(0, helper)); // These pseudo-instructions only name the sources of the closure's upvalues.
+                // These pseudo-instructions only name the sources of the closure's upvalues.
+                SandboxHelper.ALL.forEach(helper -> load(0, helper));
             }
             case GET_TABLE -> get(instruction);
             case SET_TABLE -> set(instruction);
@@ -361,9 +361,8 @@ final class LuaFunctionInstrumenter {
             if (c(instruction) - b(instruction) >= MANY_CONCAT_OPERANDS) {
                 call(SandboxHelper.JOINED, operand);
             } else if (c(instruction) - b(instruction) > 1 && operand > b(instruction)) {
-                call(
-                        SandboxHelper.READ,
-                        operand); // Lua concatenates from the right, and may fail before there is a result to charge.
+                // Lua concatenates from the right, and may fail before there is a result to charge.
+                call(SandboxHelper.READ, operand);
             }
         }
         code.add(instruction);

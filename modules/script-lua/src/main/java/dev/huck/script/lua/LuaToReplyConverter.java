@@ -67,8 +67,8 @@ final class LuaToReplyConverter {
             reply.map(entries());
             stack.lua.lua_pushnil(stack.state);
             while (stack.lua.lua_next(stack.state, -2) != 0) {
-                stack.lua.lua_pushvalue(
-                        stack.state, -2); // The original key stays on the stack for the next call of lua_next.
+                // The original key stays on the stack for the next call of lua_next.
+                stack.lua.lua_pushvalue(stack.state, -2);
                 writeKey(depth);
                 write(depth);
             }

@@ -27,8 +27,8 @@ final class NativeLuaLoader {
         Os os = SharedLibraryLoader.os;
         try {
             load(name);
-            SharedLibraryLoader.os =
-                    Os.IOS; // On iOS libraries are linked statically, so luajava skips its own loading.
+            // On iOS libraries are linked statically, so luajava skips its own loading.
+            SharedLibraryLoader.os = Os.IOS;
             Lua51 lua = new Lua51();
             isLoaded = true;
             return lua;

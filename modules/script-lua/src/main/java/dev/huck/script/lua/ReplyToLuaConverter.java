@@ -107,8 +107,8 @@ final class ReplyToLuaConverter implements Reply {
                 if (done[here] % 2 != 0) {
                     makeKey();
                 } else if (stack.type(-1) == LuaStack.NIL) {
-                    stack.lua.lua_pop(
-                            stack.state, 2); // Storing nil would leave a table entry without a value: see pinned.lua.
+                    // Storing nil would leave a table entry without a value: see pinned.lua.
+                    stack.lua.lua_pop(stack.state, 2);
                 } else {
                     stack.lua.lua_rawset(stack.state, -3);
                 }

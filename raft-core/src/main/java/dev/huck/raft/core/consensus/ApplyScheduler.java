@@ -157,8 +157,8 @@ final class ApplyScheduler {
      */
     void rebuilt(long index, long restoreIndex) {
         if (restoreIndex < restoring) {
-            return; // The rebuild began before the state machine was asked to restore a newer snapshot, which it will
-            // do next.
+            // The rebuild began before the state machine was asked to restore a newer snapshot, which it will do next.
+            return;
         }
         if (index < raft.log.base().index()) {
             throw new Raft.SnapshotLost(index, raft.log.base().index());

@@ -156,9 +156,8 @@ final class Follower implements RoleState {
         round = Math.max(round, install.round());
         installing = install;
         if (install.position().index() <= raft.commit) {
-            sendSnapshotReply(
-                    install, 0,
-                    true); // Never install a snapshot that covers only entries that this node has already committed.
+            // Never install a snapshot that covers only entries that this node has already committed.
+            sendSnapshotReply(install, 0, true);
         } else if (!storing && raft.outbox.hardStateIsDurable()) {
             // The term must be durable before a snapshot chunk of that term is stored. Otherwise the chunk is ignored,
             // and the leader sends it again.

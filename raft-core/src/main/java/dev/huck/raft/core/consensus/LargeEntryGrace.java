@@ -23,8 +23,8 @@ final class LargeEntryGrace {
 
     void appended(LogEntry entry) {
         long wanted = raft.limits.extraTimeoutFor(entry.cost()) / PAUSE_DIVISOR;
-        boolean isLong =
-                wanted > raft.settings().electionMinNanos() / 4; // Every timeout already allows for shorter pauses.
+        // Every timeout already allows for shorter pauses.
+        boolean isLong = wanted > raft.settings().electionMinNanos() / 4;
         if (isLong && wanted >= graceNanos()) {
             index = entry.index();
             graceNanos = wanted;

@@ -94,9 +94,8 @@ final class Leader implements RoleState {
         if (replication.hasQuorum()) {
             wasPaused = false;
         } else if (!wasPaused || raft.now >= keepLeadingUntil) {
-            raft.becomeFollower(
-                    raft.term); // Stepping down stops the heartbeats, so that a node that can reach a quorum may take
-            // over.
+            // Stepping down stops the heartbeats, so that a node that can reach a quorum may take over.
+            raft.becomeFollower(raft.term);
             return;
         }
         if (transferee != 0 && raft.now >= transferUntil) {
@@ -164,10 +163,8 @@ final class Leader implements RoleState {
         announceAt = Long.MAX_VALUE;
         replication.heartbeat();
         if (transferee != 0 && timeoutNowSent) {
-            raft.send(new TimeoutNow(
-                    raft.self,
-                    transferee,
-                    raft.term)); // Repeat TimeoutNow, because the first message may have been lost.
+            // Repeat TimeoutNow, because the first message may have been lost.
+            raft.send(new TimeoutNow(raft.self, transferee, raft.term));
         }
     }
 

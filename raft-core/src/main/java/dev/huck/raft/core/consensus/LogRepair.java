@@ -203,15 +203,13 @@ final class LogRepair {
                         && (answer.holds().equals(known) || (oneTerm && entry.term() == known.term())))
                 .toList();
         if (!same.isEmpty() && !isOld) {
-            repaired =
-                    answer.previous(); // The sender's log contains this position and a known position of the old log,
-            // so this
+            // The sender's log contains this position and a known position of the old log, so this
+            repaired = answer.previous();
             // log is a prefix of the old one.
         }
         if (!same.isEmpty() || declined.add(answer.from())) {
-            fetchDeadline =
-                    raft.now; // Ask the next node at once, unless the sender has declined before: that would be a busy
-            // loop.
+            // Ask the next node at once, unless the sender has declined before: that would be a busy loop.
+            fetchDeadline = raft.now;
         }
         restoreEntries(same);
     }

@@ -404,9 +404,8 @@ final class LogReplicator {
             long agreed = reply.hint().index() < raft.log.base().index()
                     ? reply.hint().index()
                     : raft.log.lastPossibleMatch(reply.hint());
-            peer.match = Math.min(
-                    peer.match,
-                    agreed); // Trust the peer's latest report, even if it is lower than the match index so far.
+            // Trust the peer's latest report, even if it is lower than the match index so far.
+            peer.match = Math.min(peer.match, agreed);
             peer.acknowledged = Math.min(peer.acknowledged, agreed);
             peer.probe(newStream(), agreed + 1);
             return;
@@ -443,9 +442,9 @@ final class LogReplicator {
             raft.send(new RecoveryTarget(raft.self, peer.peer, raft.term, nonce, raft.log.lastIndex()));
         }
         if (ofRound >= peer.round) {
-            peer.nonce =
-                    nonce; // Ignore the nonce of an older reply, which may have been sent before the restart that made
-            // the peer recover.
+            // Ignore the nonce of an older reply, which may have been sent before the restart that made the peer
+            // recover.
+            peer.nonce = nonce;
         }
     }
 
@@ -486,12 +485,11 @@ final class LogReplicator {
                 }
                 if (peer.snapshotOffset == 0
                         || peer.snapshot.index() < raft.log.base().index()) {
-                    peer.restartSnapshot(); // The sending member has no snapshot, or the peer needs a newer
-                    // snapshot by now.
+                    // The sending member has no snapshot, or the peer needs a newer snapshot by now.
+                    peer.restartSnapshot();
                     if (peer.source == raft.self && !peer.readingChunk) {
-                        peer.source = chooseSnapshotSource(
-                                peer); // Choose again: the peer may have been unresponsive when the source was last
-                        // chosen.
+                        // Choose again: the peer may have been unresponsive when the source was last chosen.
+                        peer.source = chooseSnapshotSource(peer);
                     }
                 }
                 readChunk(peer);
@@ -667,9 +665,8 @@ final class LogReplicator {
             return;
         }
         if (peer.source != raft.self && reply.position().index() > peer.snapshot.index()) {
-            peer.adoptSnapshot(
-                    reply.position()); // Only the sending member knows which snapshot it sends, so the leader learns
-            // that
+            // Only the sending member knows which snapshot it sends, so the leader learns that
+            peer.adoptSnapshot(reply.position());
             // from the reply.
         }
         if (!reply.position().equals(peer.snapshot)) {

@@ -35,8 +35,9 @@ final class MessageDispatcher implements RaftMessage.Handler {
     void receive(RaftMessage message) {
         if (message.term() > raft.term && message.advancesTerm()) {
             if (message instanceof RequestVote ask && !ask.transfer() && raft.voter.isLeaderAlive()) {
-                return; // Dissertation §4.2.3: a server that is in contact with its leader ignores the vote request and
-                // does not adopt its term.
+                // Dissertation §4.2.3: a server that is in contact with its leader ignores the vote request and does
+                // not adopt its term.
+                return;
             }
             raft.becomeFollower(message.term());
         }

@@ -73,8 +73,8 @@ public final class Raft {
         this.vote = initial.hardState().vote();
         this.commit = initial.snapshot().index();
         this.stampEnd = initial.stampEnd();
-        this.timeAhead =
-                stampEnd - now; // Only a wall clock can tell how much time has passed since the last entry was written.
+        // Only a wall clock can tell how much time has passed since the last entry was written.
+        this.timeAhead = stampEnd - now;
         this.applyScheduler = new ApplyScheduler(this, initial.snapshot());
         this.largeEntryGrace = new LargeEntryGrace(this);
         this.role = new Follower(this);

@@ -198,8 +198,8 @@ final class RaftLog {
         PendingWrite mark = new PendingWrite(sequence, last, now);
         unpersisted.addLast(mark);
         if (unsynced.size() >= MAX_UNSYNCED_WRITES) {
-            unsynced.removeLast(); // When syncs are rare or never happen, merge the newest writes: the next sync covers
-            // them all.
+            // When syncs are rare or never happen, merge the newest writes: the next sync covers them all.
+            unsynced.removeLast();
         }
         unsynced.addLast(mark);
     }

@@ -104,8 +104,9 @@ public final class BackupRestorer {
                     throw source.refused("the directory " + options.directory() + " is not empty: choose another");
                 }
                 if (interrupted && log.last().index() > info.position().index() + (first.isPresent() ? 2 : 1)) {
-                    return; // The node has run since the restore and then lost its node file; the normal start reports
-                    // what to do.
+                    // The node has run since the restore and then lost its node file; the normal start reports what to
+                    // do.
+                    return;
                 }
                 writeOrigin(id(info));
                 backup.copyTo(snapshots);

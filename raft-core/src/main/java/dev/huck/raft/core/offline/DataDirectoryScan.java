@@ -209,9 +209,8 @@ final class DataDirectoryScan {
                     configuration = carried;
                 }
             }
-        } catch (
-                RuntimeException
-                        e) { // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
+        } catch (RuntimeException e) {
+            // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
             report(LOG, entry.index(), "entry " + entry.index() + " can't be decoded by this version of Huck: " + e);
         }
     }

@@ -228,9 +228,8 @@ final class ForceNewCluster implements DirectoryChange {
             try (NodeFile file = NodeFile.open(environment.disk())) {
                 file.write(singleNodeRecord(environment.random().nextLong()));
                 if (found.isLogIntact() && dropped == null) {
-                    SalvagedTailFile.delete(
-                            environment.disk()); // An existing salvaged tail does not belong to the intact log that was
-                    // checked.
+                    // An existing salvaged tail does not belong to the intact log that was checked.
+                    SalvagedTailFile.delete(environment.disk());
                 } else {
                     salvage(environment, kept);
                 }
@@ -276,8 +275,8 @@ final class ForceNewCluster implements DirectoryChange {
                 long through = Math.min(from.last().index(), end());
                 LogCopier.copy(from, found.snapshot(), through, to);
             } catch (CorruptLogException e) {
-                to.reset(found.snapshot()); // The log can't be opened, so the scan counted none of its entries as
-                // usable.
+                // The log can't be opened, so the scan counted none of its entries as usable.
+                to.reset(found.snapshot());
             }
             appendSalvagedTail(environment.disk(), to);
             if (dropped != null) {

@@ -35,9 +35,8 @@ final class LoggedEntryDecoder {
                             entry.index(),
                             "it has the type " + LogEntryCodec.type(payload) + ", written by a newer version");
             };
-        } catch (
-                RuntimeException
-                        e) { // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
+        } catch (RuntimeException e) {
+            // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
             return damaged(entry.index(), "this version of Huck can't decode it: " + e);
         }
     }

@@ -98,8 +98,8 @@ class DataLossRecoveryTest {
         ScriptedNode victim = followerThatLostEntries(leader);
         long committed = leader.runningRaft().commitIndex();
         cluster.cutOff.add(other(leader, victim).id);
-        cluster.drop = message ->
-                message instanceof RecoveryTarget; // Without the recovery target, the node never finishes its recovery.
+        // Without the recovery target, the node never finishes its recovery.
+        cluster.drop = message -> message instanceof RecoveryTarget;
         victim.start();
         cluster.propose(leader, "d");
         cluster.run(500);

@@ -73,8 +73,8 @@ class GreyFailureTest {
 
     @Test
     void stalledLeaderTransfersLeadershipToANodeWhoseStateMachineProgresses() {
-        ScriptedNode stuck =
-                cluster.host(first.id == 1 ? 2 : 1); // Judging by its log alone, this node would be the first choice.
+        // Judging by its log alone, this node would be the first choice.
+        ScriptedNode stuck = cluster.host(first.id == 1 ? 2 : 1);
         first.stuckMachine = true;
         stuck.stuckMachine = true;
         cluster.propose(first, "set");

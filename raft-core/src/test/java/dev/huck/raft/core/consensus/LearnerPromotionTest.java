@@ -67,8 +67,8 @@ class LearnerPromotionTest {
     void aLearnerThatHasBegunToMissMessagesIsNotPromoted() {
         cluster.drop = message -> message.to() == learner.id;
         cluster.propose(leader, "a");
-        cluster.run(
-                400); // The learner replied within the election timeout, but the entries sent since then count as lost.
+        // The learner replied within the election timeout, but the entries sent since then count as lost.
+        cluster.run(400);
         promote();
         cluster.run(50);
         assertEquals(VotingStatus.JOINING, voting());

@@ -46,8 +46,8 @@ class ReplicatedTimeTest {
     void leaderWithASlowWallClockContinuesFromTheLastTimestampAtMonotonicPace() {
         long before = proposeAndGetTimestamp(0);
         long at = cluster.now;
-        cluster.run(
-                30_000); // Nothing is written meanwhile, but the followers' monotonic clocks measure the elapsed time.
+        // Nothing is written meanwhile, but the followers' monotonic clocks measure the elapsed time.
+        cluster.run(30_000);
         replaceLeader();
         assertEquals(before + cluster.now - at, proposeAndGetTimestamp(-HOUR));
         cluster.run(10_000);

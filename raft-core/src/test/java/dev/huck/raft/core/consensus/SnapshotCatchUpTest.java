@@ -171,8 +171,8 @@ class SnapshotCatchUpTest {
         endTransfer();
         long base = behind.runningRaft().base().index();
         assertEquals(sent.index(), base);
-        behind.step(new RaftEvent.StateMachineRebuilt(
-                0, 0)); // This rebuild began before the state machine was asked to restore the snapshot.
+        // This rebuild began before the state machine was asked to restore the snapshot.
+        behind.step(new RaftEvent.StateMachineRebuilt(0, 0));
         behind.step(new RaftEvent.StateMachineRebuilt(base, base));
         cluster.run(1000);
         assertEquals(leader.runningRaft().last().index(), behind.runningRaft().appliedIndex());

@@ -91,9 +91,8 @@ class MetricsCatalogTest {
             for (int i = 0; i < 5; i++) {
                 client.send("add", 1).toCompletableFuture().join();
             }
-            client.send("inc")
-                    .toCompletableFuture()
-                    .join(); // This command is not in the state machine's command table.
+            // This command is not in the state machine's command table.
+            client.send("inc").toCompletableFuture().join();
         }
         // Each thread publishes its own metrics, and the reply may arrive before they are published.
         await("applied", () -> value("proposals_applied_total") >= applied + 6);

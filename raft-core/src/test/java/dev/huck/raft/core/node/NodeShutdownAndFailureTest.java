@@ -163,10 +163,8 @@ class NodeShutdownAndFailureTest {
         awaitLeader(node);
         node.client().send("inc");
         awaitUninterruptibly(underWay);
-        node.client()
-                .send("raftpeers")
-                .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS); // The event loop has finished its iteration.
+        // The event loop has finished its iteration.
+        node.client().send("raftpeers").toCompletableFuture().get(10, TimeUnit.SECONDS);
         var answer = node.client().send("inc");
         sent.countDown();
         assertThrows(HuckException.class, node::awaitClose);
@@ -384,10 +382,8 @@ class NodeShutdownAndFailureTest {
         });
         RaftNode node = world.open();
         awaitLeader(node);
-        node.client()
-                .send("inc")
-                .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS); // The next sync is the final sync of the shutdown.
+        // The next sync is the final sync of the shutdown.
+        node.client().send("inc").toCompletableFuture().get(10, TimeUnit.SECONDS);
         armed.countDown();
         node.shutdown();
         entered.await();

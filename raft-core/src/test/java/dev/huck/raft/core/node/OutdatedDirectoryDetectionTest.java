@@ -57,16 +57,8 @@ class OutdatedDirectoryDetectionTest {
         Member member =
                 new Member(OTHER, "b", "127.0.0.1:2", Member.VotingStatus.LEARNER, Member.SupportedVersions.CURRENT);
         while (world.sent.stream().noneMatch(envelope -> envelope.message() instanceof RaftMessage.Append)) {
-            receive(
-                    other,
-                    0,
-                    new JoinRequest(
-                            member,
-                            false,
-                            false,
-                            NodeTestEnvironment.basis(
-                                    node))); // The leader rejects the request until it has committed an entry of its
-            // term.
+            // The leader rejects the request until it has committed an entry of its term.
+            receive(other, 0, new JoinRequest(member, false, false, NodeTestEnvironment.basis(node)));
             Thread.sleep(20);
         }
         PeerEnvelope append = sent(RaftMessage.Append.class);

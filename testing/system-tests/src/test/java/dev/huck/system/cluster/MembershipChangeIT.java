@@ -154,11 +154,10 @@ class MembershipChangeIT {
                 ClusterProcesses.withStableLeader(folder).grow(2)) {
             NodeProcess learner = cluster.add("--learner");
             NodeProcess leader = cluster.awaitLeader();
+            // The reply has three pairs of address and role.
             ClusterProcesses.await(
                     "the learner among the members",
-                    () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6
-                            ? learner
-                            : null); // The reply has three pairs of address and role.
+                    () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6 ? learner : null);
             NodeProcess transferee =
                     cluster.others(leader).get(cluster.others(leader).get(0) == learner ? 1 : 0);
             assertEquals(new RespTestClient.ErrorReply("TRY " + leader.address()), transferee.ask("RAFT", "TRANSFER"));

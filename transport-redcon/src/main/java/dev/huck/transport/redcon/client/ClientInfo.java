@@ -34,8 +34,8 @@ public final class ClientInfo {
     ClientInfo(long id, ClientSocket socket) {
         this.id = id;
         this.socket = socket;
-        this.local =
-                socket.local(); // Saved now, because the local address is unavailable once the connection is closed.
+        // Saved now, because the local address is unavailable once the connection is closed.
+        this.local = socket.local();
     }
 
     String local() {

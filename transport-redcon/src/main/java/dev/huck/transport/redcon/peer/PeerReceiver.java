@@ -192,9 +192,8 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
             context.writeAndFlush(context.alloc().buffer(1).writeByte(PeerProtocol.ACK));
         }
         if (busy && context.channel().isActive()) {
-            channelReadComplete(
-                    context); // Keep acknowledging while reading is paused, so that the peer does not consider this
-            // node gone.
+            // Keep acknowledging while reading is paused, so that the peer does not consider this node gone.
+            channelReadComplete(context);
         }
     }
 

@@ -395,9 +395,8 @@ public final class ReplyBuffer implements ReplySink {
     private void grow(long needed) {
         if (needed - start <= LARGE_REPLY_BYTES || isPush) {
             resize(needed, MAX_ARRAY_LENGTH);
-        } else if (needed
-                <= availableBytes()
-                        + RETAINED_CAPACITY / 2) { // A long string that just fits may be followed by short parts.
+        } else if (needed <= availableBytes() + RETAINED_CAPACITY / 2) {
+            // A long string that just fits may be followed by short parts.
             resize(needed, availableBytes() + RETAINED_CAPACITY / 2);
         } else {
             truncate(start);

@@ -69,8 +69,8 @@ public final class MultiPopHandlers {
         if (key == null) {
             return false;
         }
-        Consumer<Reply> taken =
-                popper.take(context, key, pop); // The pop may be refused, so the reply starts only after it.
+        // The pop may be refused, so the reply starts only after it.
+        Consumer<Reply> taken = popper.take(context, key, pop);
         reply.array(2);
         reply.bulk(key);
         taken.accept(reply);

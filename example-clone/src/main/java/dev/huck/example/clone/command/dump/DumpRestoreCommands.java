@@ -58,10 +58,8 @@ public final class DumpRestoreCommands {
             reply.nil();
             return;
         }
-        database.memoryGuard()
-                .checkTemporary(3
-                        * database.estimatedBytes(
-                                value)); // The output buffer doubles as it grows, and is copied at the end.
+        // The output buffer doubles as it grows, and is copied at the end.
+        database.memoryGuard().checkTemporary(3 * database.estimatedBytes(value));
         try {
             reply.bulk(DumpPayload.of(out -> {
                 out.writeByte(RdbValueWriter.type(value.kind()));

@@ -172,9 +172,8 @@ public final class RedisImportCommands {
     }
 
     private void begin(WriteContext context, Command command, Reply reply) {
-        if (!progress.run()
-                .equals(command.string(
-                        1))) { // If the run ID is already current, this command is a retry and changes nothing.
+        // If the run ID is already current, this command is a retry and changes nothing.
+        if (!progress.run().equals(command.string(1))) {
             if (command.count() == 2 && (isActive() || hasData())) {
                 throw new CommandException("INUSE the cluster has data, or another import has begun");
             }

@@ -43,9 +43,8 @@ record GeoPoint(double longitude, double latitude) {
         if (Double.isInfinite(number)) {
             return ScoreCodec.text(number);
         }
-        String sign = text[0] == '-'
-                ? "-"
-                : ""; // C's {@code printf} prints the minus sign even if the number rounds to zero.
+        // C's {@code printf} prints the minus sign even if the number rounds to zero.
+        String sign = text[0] == '-' ? "-" : "";
         return sign
                 + new BigDecimal(Math.abs(number))
                         .setScale(6, RoundingMode.HALF_EVEN)

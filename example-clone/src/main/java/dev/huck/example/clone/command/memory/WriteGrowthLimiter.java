@@ -42,9 +42,8 @@ public final class WriteGrowthLimiter {
         return (context, command, reply) -> {
             boolean isNested = isInWrite;
             if (!isNested) {
-                isLimited = !command.name()
-                        .equals("import"); // An import has no limit, because it must accept everything that the source
-                // server accepted.
+                // An import has no limit, because it must accept everything that the source server accepted.
+                isLimited = !command.name().equals("import");
                 initialDataBytes = NOT_MEASURED;
             } else if (isLimited) {
                 admit(command);

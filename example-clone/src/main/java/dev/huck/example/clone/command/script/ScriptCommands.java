@@ -132,8 +132,8 @@ public final class ScriptCommands {
     }
 
     private static void checkEval(Command eval, EvalVariant kind) {
-        if (kind.target == FirstArgument.SHA1
-                && eval.string(0).length() != 40) { // Redis reports this error before it validates the other arguments.
+        // Redis reports this error before it validates the other arguments.
+        if (kind.target == FirstArgument.SHA1 && eval.string(0).length() != 40) {
             throw new CommandException(NO_SCRIPT);
         }
         checkKeys(eval);

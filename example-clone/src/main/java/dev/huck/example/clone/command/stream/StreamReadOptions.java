@@ -41,10 +41,8 @@ public final class StreamReadOptions {
             throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
         int[] checked = (forGroup ? GROUP_KEYS : KEYS).places(command);
-        if (checked.length == 0
-                || checked[0]
-                        != firstKey) { // The ACL check covered only the keys after the first STREAMS keyword, so other
-            // keys are refused.
+        // The ACL check covered only the keys after the first STREAMS keyword, so other keys are refused.
+        if (checked.length == 0 || checked[0] != firstKey) {
             throw new CommandException("ERR put GROUP first if a group or a consumer is called STREAMS");
         }
     }

@@ -146,10 +146,8 @@ public final class XgroupCommands {
         if (group != null) {
             group.destroy();
             notifyEvent(context, "destroy", command.bytes(1));
-            readyKeys.markReady(
-                    context,
-                    command.bytes(1),
-                    StoredValue.DataType.STREAM); // Wake the group's blocked consumers, which then get an error.
+            // Wake the group's blocked consumers, which then get an error.
+            readyKeys.markReady(context, command.bytes(1), StoredValue.DataType.STREAM);
         }
         reply.integer(group == null ? 0 : 1);
     }

@@ -64,16 +64,16 @@ public final class XreadgroupCommand {
             if (stream == null || stream.group(options.group()) == null) {
                 throw XgroupCommands.noKeyOrGroup(options.key(i), options.group(), " in XREADGROUP with GROUP option");
             }
-            var unused =
-                    options.id(i); // All IDs are validated first, so that nothing is delivered if an ID is invalid.
+            // All IDs are validated first, so that nothing is delivered if an ID is invalid.
+            var unused = options.id(i);
             all.add(stream);
         }
         List<StreamReadResult> found = new ArrayList<>();
         CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = all.get(i);
-            ConsumerGroup group = Objects.requireNonNull(stream.group(
-                    options.group())); // The group is reloaded because the command may name the same key twice.
+            // The group is reloaded because the command may name the same key twice.
+            ConsumerGroup group = Objects.requireNonNull(stream.group(options.group()));
             StreamId after = options.id(i);
             List<StreamEntry> entries = after == null
                     ? deliverNew(context, options, i, stream, group, allocations)

@@ -123,8 +123,8 @@ public final class SelectedDatabaseApplier implements Applier {
         if (wrapper != null) {
             outer.read(selectedForRead(handler), command);
         } else {
-            replace(command); // Reads are wrapped too, because they may be routed again on a node that does not know
-            // the connection.
+            // Reads are wrapped too, because they may be routed again on a node that does not know the connection.
+            replace(command);
         }
     }
 

@@ -250,8 +250,8 @@ public final class TransactionCommands {
         if (transaction.isExact()) {
             applier.replace(transaction.command(name));
         } else {
-            applier.prepare(
-                    () -> transaction.command(name)); // The command is built only after WATCH has been answered.
+            // The command is built only after WATCH has been answered.
+            applier.prepare(() -> transaction.command(name));
         }
     }
 
@@ -270,10 +270,8 @@ public final class TransactionCommands {
         applier.readHere(
                 (context, same, reply) -> {
                     for (int i = 0; i < same.count(); i++) {
-                        database.exists(
-                                context,
-                                same.bytes(i)); // If the key has just expired, this lookup makes the log record the
-                        // current time first.
+                        // If the key has just expired, this lookup makes the log record the current time first.
+                        database.exists(context, same.bytes(i));
                     }
                     watch.since(context.nanos());
                     reply.ok();

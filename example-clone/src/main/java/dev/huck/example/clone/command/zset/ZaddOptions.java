@@ -90,8 +90,8 @@ public record ZaddOptions(int first, Set<ZaddFlag> given) {
         if (old == null ? has(ZaddFlag.XX) : has(ZaddFlag.NX)) {
             return null;
         }
-        double score = (old != null && has(ZaddFlag.INCR) ? old + number : number)
-                + 0.0; // Adding 0.0 turns negative zero into zero.
+        // Adding 0.0 turns negative zero into zero.
+        double score = (old != null && has(ZaddFlag.INCR) ? old + number : number) + 0.0;
         if (Double.isNaN(score)) {
             throw new CommandException("ERR resulting score is not a number (NaN)");
         }

@@ -97,9 +97,8 @@ class AdminActionForwardingTest {
         Options.Builder options = Options.builder().directory(folder).address("127.0.0.1:" + Ports.free());
         try (Socket unconnected = new Socket()) {
             unconnected.bind(new InetSocketAddress("127.0.0.1", 0));
-            configure(options.join("127.0.0.1:"
-                    + unconnected.getLocalPort())); // Nothing listens at the join address, so the new node waits to be
-            // added.
+            // Nothing listens at the join address, so the new node waits to be added.
+            configure(options.join("127.0.0.1:" + unconnected.getLocalPort()));
             try (Node empty = Node.open(options.build(), HttpTestNode::counter)) {
                 assertStatus(200, change(follower, ADMIN, "change=add&member=" + empty.address()));
                 assertEquals(3, leader.status().members().size());

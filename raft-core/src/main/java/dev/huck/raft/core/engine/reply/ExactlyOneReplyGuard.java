@@ -242,11 +242,8 @@ public final class ExactlyOneReplyGuard implements Reply {
         if (isTooLong) {
             isTooLong = false;
             missingElements = 1;
-            write(
-                    0,
-                    to -> to.error(
-                            TOO_LONG)); // This error is not hashed as a result, because other nodes have no reply to
-            // write.
+            // This error is not hashed as a result, because other nodes have no reply to write.
+            write(0, to -> to.error(TOO_LONG));
         } else if (sink != null && sinkFailure == null && (replyDefect != null || missingElements != 0)) {
             LOG.error("{} replied {}", what, replyDefect == null ? "an incomplete reply" : replyDefect);
             replace("ERR internal error in the reply (see the log of the node)");

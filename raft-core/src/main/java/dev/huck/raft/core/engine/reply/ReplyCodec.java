@@ -89,10 +89,8 @@ public final class ReplyCodec implements ReplySink {
      * @param neverReplacedBytes a reply of at most this length is never replaced
      */
     public void limit(long limitBytes, long neverReplacedBytes) {
-        maxBytes = Math.min(
-                limitBytes,
-                Integer.MAX_VALUE
-                        - (1 << 24)); // The margin keeps the byte count from overflowing when short replies follow.
+        // The margin keeps the byte count from overflowing when short replies follow.
+        maxBytes = Math.min(limitBytes, Integer.MAX_VALUE - (1 << 24));
         guaranteedBytes = neverReplacedBytes;
     }
 

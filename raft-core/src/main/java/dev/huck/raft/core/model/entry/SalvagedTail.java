@@ -127,8 +127,8 @@ public final class SalvagedTail {
             return index == before.index() && position.term() != before.term();
         }
         if (index > last.index()) {
-            return LogEntryCodec.isMoreUpToDate(
-                    last, position); // The position comes after the log's end, yet has an earlier term.
+            // The position comes after the log's end, yet has an earlier term.
+            return LogEntryCodec.isMoreUpToDate(last, position);
         }
         Map.Entry<Long, IntactRange> lower = intactRanges.floorEntry(index);
         long minTerm = lower == null ? before.term() : lower.getValue().term;

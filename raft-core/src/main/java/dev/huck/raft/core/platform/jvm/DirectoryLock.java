@@ -166,8 +166,8 @@ public final class DirectoryLock implements AutoCloseable {
                 return "a process on another machine or in another container, '" + host + "'";
             }
             if (pid.equals(self.pid)) {
-                return "a process in another container"; // The holder has the same pid, but can't be this process,
-                // which is the one asking for the lock.
+                // The holder has the same pid, but can't be this process, which is the one asking for the lock.
+                return "a process in another container";
             }
             boolean runs =
                     !pid.isEmpty() && ProcessHandle.of(Long.parseLong(pid)).isPresent();

@@ -341,8 +341,8 @@ public final class ForwardingClient {
                 abandoned.remove(command.request);
                 ended(command.request.connection(), answer.sequence());
                 if (command.request.origin() != null && ReplyCodec.isError(answer.reply(), "UNKNOWN")) {
-                    resolveFromLog(List.of(
-                            command.request)); // The log may reveal the outcome that a stopping leader does not know.
+                    // The log may reveal the outcome that a stopping leader does not know.
+                    resolveFromLog(List.of(command.request));
                 } else {
                     relay.answered(command.request, answer.index(), answer.reply());
                 }
@@ -365,10 +365,8 @@ public final class ForwardingClient {
         PendingCommand command = sent.get(sequence);
         if (command != null && blocked.add(sequence)) {
             order.remove(sequence);
-            sentBytes -=
-                    command.request
-                            .cost(); // A blocked command must not occupy the send window, as it may be waiting for a
-            // command
+            // A blocked command must not occupy the send window, as it may be waiting for a command
+            sentBytes -= command.request.cost();
             // that is still queued.
             if (abandoned.remove(command.request)) {
                 cancelBlocked(sequence, command);
@@ -393,9 +391,9 @@ public final class ForwardingClient {
             }
         }
         if (order.stream().anyMatch(sequence -> isAt(sequence, request))) {
-            abandoned.add(
-                    request); // The command may complete without blocking. If it blocks, the leader reports that soon,
-            // and it is cancelled then.
+            // The command may complete without blocking. If it blocks, the leader reports that soon, and it is
+            // cancelled then.
+            abandoned.add(request);
         }
     }
 

@@ -250,9 +250,8 @@ public final class ForwardingServer {
      * the reply if the follower died.
      */
     private void watchFollower(FollowerLink link) {
-        link.heardAt =
-                environment
-                        .nanoTime(); // The follower starts reporting as soon as it learns that the command is blocked.
+        // The follower starts reporting as soon as it learns that the command is blocked.
+        link.heardAt = environment.nanoTime();
         if (!link.isWatched) {
             link.isWatched = true;
             checkFollowerAlive(link);

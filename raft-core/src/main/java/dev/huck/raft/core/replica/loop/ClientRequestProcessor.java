@@ -244,10 +244,8 @@ public final class ClientRequestProcessor {
         if (from > 0) {
             writes = new ArrayList<>(writes.subList(from, writes.size()));
             writesSince = now;
-            writesBytes = writes.isEmpty()
-                    ? 0
-                    : writesBytes; // Reset the byte count, as some writes may have been removed from the queue without
-            // being subtracted.
+            // Reset the byte count, as some writes may have been removed from the queue without being subtracted.
+            writesBytes = writes.isEmpty() ? 0 : writesBytes;
         }
     }
 

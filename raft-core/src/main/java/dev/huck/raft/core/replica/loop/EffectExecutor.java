@@ -138,8 +138,8 @@ final class EffectExecutor implements RaftEffect.Handler {
     public void on(RaftEffect.ReadSnapshotChunk read) {
         if (group.machine.outOfServiceError() != null
                 && group.observer.divergence().ownDivergenceIndex() != 0) {
-            group.snapshotCoordinator.refuse(
-                    read); // This node's state machine is known to have diverged, so its snapshots may be wrong too.
+            // This node's state machine is known to have diverged, so its snapshots may be wrong too.
+            group.snapshotCoordinator.refuse(read);
         } else {
             group.snapshotCoordinator.read(read);
         }

@@ -14,8 +14,8 @@ final class MessagesAwaitingPersist {
 
     void add(SendAfterPersist message) {
         if (waiting.size() == MAX_MESSAGES) {
-            waiting.removeFirst(); // Drop the oldest message, as a network might: the disk is hung, and newer messages
-            // supersede it.
+            // Drop the oldest message, as a network might: the disk is hung, and newer messages supersede it.
+            waiting.removeFirst();
         }
         waiting.addLast(message);
     }

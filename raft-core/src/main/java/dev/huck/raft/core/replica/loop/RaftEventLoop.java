@@ -342,9 +342,8 @@ public final class RaftEventLoop {
         }
         for (Object item = mailbox.poll(); item != null; item = mailbox.poll()) {
             if (item instanceof List<?>) {
-                group.requests.add(requests(
-                        item)); // Requests still in the mailbox get the same error as the requests that are already
-                // queued.
+                // Requests still in the mailbox get the same error as the requests that are already queued.
+                group.requests.add(requests(item));
             }
         }
         group.requests.stop();

@@ -102,9 +102,8 @@ public final class JoinClusterIdCheck {
         }
         answered = true;
         if (cluster == peers.clusterId()) {
-            roundsLeft = answer.storeId() == self
-                    ? roundsLeft
-                    : 0; // The host name may also resolve to this node itself; in that case keep asking.
+            // The host name may also resolve to this node itself; in that case keep asking.
+            roundsLeft = answer.storeId() == self ? roundsLeft : 0;
             return;
         }
         roundsLeft = 0;

@@ -129,11 +129,8 @@ public final class MembershipRequestHandler {
         if (newcomer.votingStatus() == VotingStatus.VOTER
                 && existing != null
                 && existing.equals(newcomer.withVotingStatus(existing.votingStatus()))) {
-            reply(
-                    newcomer,
-                    true,
-                    self.address()); // The member had only lost contact with the leader; its configuration entry is
-            // correct.
+            // The member had only lost contact with the leader; its configuration entry is correct.
+            reply(newcomer, true, self.address());
             return;
         }
         if (newcomer.votingStatus() == VotingStatus.VOTER && existing == null) {
@@ -190,9 +187,8 @@ public final class MembershipRequestHandler {
                 "ERR a member with " + name + " exists, with another data directory: if that directory is lost, run"
                         + " RAFTREMOVEPEER " + existing.nodeId() + " first, or start this node with --readmit";
         reply(newcomer, false, error);
-        onInvitationDeclined(
-                new JoinReply(newcomer.storeId(), false, error),
-                newcomer.address()); // Also fail an operator's pending request to add this node.
+        // Also fail an operator's pending request to add this node.
+        onInvitationDeclined(new JoinReply(newcomer.storeId(), false, error), newcomer.address());
     }
 
     /**
@@ -231,10 +227,8 @@ public final class MembershipRequestHandler {
                         lost.nodeId(),
                         Long.toHexString(lost.storeId()),
                         newcomer.address());
-                eventLoop.accept(() -> admit(
-                        newcomer,
-                        new ConfigurationChange.Add(
-                                newcomer))); // The next change must start in a later event-loop iteration.
+                // The next change must start in a later event-loop iteration.
+                eventLoop.accept(() -> admit(newcomer, new ConfigurationChange.Add(newcomer)));
             } else {
                 reply(newcomer, false, String.valueOf(problem.getMessage()));
             }

@@ -212,9 +212,8 @@ public final class SelfRegistration {
             return;
         }
         wasAdded |= reply.accepted();
-        isAccepted |= reply.accepted()
-                || view.get().leader()
-                        != 0; // A leader sends messages only to members, so a known leader implies acceptance.
+        // A leader sends messages only to members, so a known leader implies acceptance.
+        isAccepted |= reply.accepted() || view.get().leader() != 0;
         if (reply.accepted() || (joining != null && isAccepted)) {
             return; // A refusal that arrives after acceptance is stale: it answers an earlier start of this node.
         }
@@ -284,8 +283,8 @@ public final class SelfRegistration {
         if (!announcing) {
             announcing = true;
             retry = MIN_RETRY_NANOS;
-            thread.execute(
-                    this::announceOnce); // Deferred, because the consensus core's effects are still being executed.
+            // Deferred, because the consensus core's effects are still being executed.
+            thread.execute(this::announceOnce);
         }
     }
 

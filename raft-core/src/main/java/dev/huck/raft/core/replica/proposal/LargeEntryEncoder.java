@@ -61,8 +61,8 @@ public final class LargeEntryEncoder {
         if (encodingWrites.equals(writes) && encodingOrigins.equals(origins) && encodingCompressed == compress) {
             return taken;
         }
-        List<ClientRequest> next = new ArrayList<>(
-                writes); // Copied so that ready() can distinguish this attempt from an earlier one by identity.
+        // Copied so that ready() can distinguish this attempt from an earlier one by identity.
+        List<ClientRequest> next = new ArrayList<>(writes);
         encodingWrites = next;
         encodingOrigins = origins;
         encodingCompressed = compress;

@@ -225,8 +225,9 @@ public final class NodeStartup {
         } else if (empty) {
             return record; // This is a new node that has not received any entry yet.
         } else {
-            store.sync(); // A killed process may have left the log unsynced, and once the node is marked as founded
-            // an empty log counts as data loss.
+            // A killed process may have left the log unsynced, and once the node is marked as founded an empty log
+            // counts as data loss.
+            store.sync();
         }
         NodeRecord founded = record.withFounded(true);
         file.write(founded);

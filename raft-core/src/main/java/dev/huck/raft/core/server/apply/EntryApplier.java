@@ -119,8 +119,8 @@ final class EntryApplier {
                     applyConfiguration(LogEntryCodec.configuration(entry.index(), entry.payload()));
                     dispatcher.onConfigurationApplied();
                     if (!state.allSupportBlocking() && !state.blockedCommands().isEmpty()) {
-                        blockedClients.releaseForOldMember(
-                                entry.index()); // Without ticks, the blocked commands would never time out.
+                        // Without ticks, the blocked commands would never time out.
+                        blockedClients.releaseForOldMember(entry.index());
                     }
                     finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
                 }

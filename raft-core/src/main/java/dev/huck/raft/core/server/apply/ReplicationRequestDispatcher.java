@@ -133,8 +133,8 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 if (forward) {
                     forwarded.track(next);
                 } else if (next.holdsBackLater) {
-                    forwarded.assignOrigin(
-                            next); // The command may be committed after it has timed out, and then pop an element.
+                    // The command may be committed after it has timed out, and then pop an element.
+                    forwarded.assignOrigin(next);
                 }
                 if (forward && read) {
                     next.isIsolated = true;
@@ -178,17 +178,15 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             replies.release(operation);
             operation.wasReturned = true;
             operation.isSent = false;
-            operation.forward &=
-                    operation.isDecided(); // Earlier operations must still see that this operation was executed by the
-            // leader.
+            // Earlier operations must still see that this operation was executed by the leader.
+            operation.forward &= operation.isDecided();
             operation.outgoing = null;
             forwarded.untrack(operation);
             operation.origin = null;
             if (operation.isReleased) {
                 blockedClients.resetForResubmission(operation);
-                operation.hasStartTime =
-                        false; // The command may have been blocked for hours, which must not count as waiting for a
-                // leader.
+                // The command may have been blocked for hours, which must not count as waiting for a leader.
+                operation.hasStartTime = false;
             }
             if (operation.kind == OperationType.WRITE && !operation.hasStartTime) {
                 operation.hasStartTime = true;
@@ -268,9 +266,8 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         Command command = SessionTag.isTagged(sent) ? SessionTag.carried(sent) : sent;
         CommandTable table = state.machine().commands();
         if (table.specs().isEmpty()) {
-            return command.count() == 0
-                    ? 0
-                    : HashSlot.of(command.bytes(0)); // Most commands have their key as the first argument.
+            // Most commands have their key as the first argument.
+            return command.count() == 0 ? 0 : HashSlot.of(command.bytes(0));
         }
         CommandSpec spec = table.spec(command);
         int[] places = spec == null || spec.keySpecs().isEmpty()

@@ -129,8 +129,8 @@ public final class ReplyScheduler {
                 && index > state.index()
                 && ForwardedWriteTracker.isAnsweredLocally(operation)) {
             heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
-            replicator.requestCommitIndex(); // A leader of an older version announces the commit only with its next
-            // heartbeat.
+            // A leader of an older version announces the commit only with its next heartbeat.
+            replicator.requestCommitIndex();
         } else {
             relay(operation, index, reply);
         }
@@ -190,8 +190,8 @@ public final class ReplyScheduler {
             }
             operation.state = OperationState.DONE;
             if (answer(replies, operation)) {
-                operation.recorded =
-                        null; // The reply was written at once, so it was never charged to the memory budget.
+                // The reply was written at once, so it was never charged to the memory budget.
+                operation.recorded = null;
                 pop(replies);
             }
         }
@@ -217,8 +217,8 @@ public final class ReplyScheduler {
             }
             dispatcher.failUndispatched(write.replies);
             waiting.markOrphaned(write);
-            dispatcher.fail(
-                    write, "ERR the client has left"); // The client is disconnected instead of getting this error.
+            // The client is disconnected instead of getting this error.
+            dispatcher.fail(write, "ERR the client has left");
         }
     }
 

@@ -245,8 +245,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     private void released(QueuedClientCommand write) {
-        dispatcher.onBlockedWriteReleased(
-                write, !write.forward); // A forwarded write is returned when its link to the leader closes.
+        // A forwarded write is returned when its link to the leader closes.
+        dispatcher.onBlockedWriteReleased(write, !write.forward);
     }
 
     /**
@@ -590,8 +590,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     private void runTasksAndReply(List<Runnable> tasks) {
         tasks.forEach(Runnable::run);
-        if (positionChanged) { // Publish the index before the replies, so that a client's next request finds its write
-            // applied.
+        // Publish the index before the replies, so that a client's next request finds its write applied.
+        if (positionChanged) {
             metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
         }

@@ -221,10 +221,8 @@ public final class BlockedClients {
             return false;
         }
         markOrphaned(operation);
-        if (!id.equals(operation
-                .replies
-                .blockedWhenClientLeft)) { // The command blocked only after its client had left, so the connection's
-            // thread has not cancelled it.
+        // The command blocked only after its client had left, so the connection's thread has not cancelled it.
+        if (!id.equals(operation.replies.blockedWhenClientLeft)) {
             tickScheduler.propose(InternalLogCommands.cancel(id));
         }
         // If the command was already cancelled, equal table sizes may have hidden another blocked command without a

@@ -162,8 +162,8 @@ final class ConnectionCallerIdentity implements Caller {
     @Override
     public void propose(Command write) {
         LocalClient client = LocalClient.internal(context, runner);
-        client.waitForLeaders(); // The connection's own command may wait for a leader, and must not overtake this
-        // write.
+        // The connection's own command may wait for a leader, and must not overtake this write.
+        client.waitForLeaders();
         ProposedWriteSender.send(client, write);
     }
 

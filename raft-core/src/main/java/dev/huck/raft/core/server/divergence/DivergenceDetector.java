@@ -128,9 +128,8 @@ public final class DivergenceDetector {
         this.clocks = new ClockSkewMonitor(channel);
         this.listener = listener;
         this.digest = state.digest();
-        this.lastRequestId =
-                clock.getAsLong(); // Responses to an earlier process of this node may still arrive, so request ids
-        // must not repeat.
+        // Responses to an earlier process of this node may still arrive, so request ids must not repeat.
+        this.lastRequestId = clock.getAsLong();
     }
 
     public void start() {

@@ -291,8 +291,8 @@ public final class AppliedWriteContext implements WriteContext {
         if (isBlockingAllowed && reply instanceof ExactlyOneReplyGuard guard) {
             guard.nodeLocalInteger(subscribers.applyAsInt(sent));
         } else {
-            reply.integer(
-                    0); // A session stores this reply on all nodes for retries, so it must not depend on the node.
+            // A session stores this reply on all nodes for retries, so it must not depend on the node.
+            reply.integer(0);
         }
     }
 

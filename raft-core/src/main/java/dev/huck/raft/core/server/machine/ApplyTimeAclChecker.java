@@ -41,8 +41,8 @@ public final class ApplyTimeAclChecker {
             return Permission.GRANTED;
         }
         AclUser user = state.users().get(name);
-        AclDenial denial = (user == null ? AclUser.NEW : user)
-                .check(spec, command); // A deleted user is treated as a new user, who has no permissions.
+        // A deleted user is treated as a new user, who has no permissions.
+        AclDenial denial = (user == null ? AclUser.NEW : user).check(spec, command);
         if (denial == null) {
             return Permission.GRANTED;
         }

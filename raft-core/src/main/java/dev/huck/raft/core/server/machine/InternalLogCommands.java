@@ -162,10 +162,8 @@ public final class InternalLogCommands {
             } else if (command.count() == 3 && command.is(0, "cancel")) {
                 reply.integer(state.blockedCommands().remove(targetOf(command)) ? 1 : 0);
             } else if (isUnblock(command)) {
-                reply.integer(
-                        state.blockedCommands().contains(targetOf(command))
-                                ? 1
-                                : 0); // The blocked client is answered right after this command.
+                // The blocked client is answered right after this command.
+                reply.integer(state.blockedCommands().contains(targetOf(command)) ? 1 : 0);
             } else if (isPublish(command)) {
                 PublishedMessage message =
                         new PublishedMessage(command.bytes(1), command.bytes(2), command.is(0, "spublish"));

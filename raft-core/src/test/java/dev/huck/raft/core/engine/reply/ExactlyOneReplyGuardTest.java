@@ -259,9 +259,9 @@ final class ExactlyOneReplyGuardTest {
                         .map(reply -> ReplyCodec.isError(reply, "NOREPLY"))
                         .toList());
 
-        guard.begin(
-                full); // A session stores the reply that this guard writes, so the reply must be the same on all nodes
-        // and the error is not caught.
+        // A session stores the reply that this guard writes, so the reply must be the same on all nodes and the error
+        // is not caught.
+        guard.begin(full);
         assertThrows(OutOfMemoryError.class, () -> respond.accept(guard));
     }
 }

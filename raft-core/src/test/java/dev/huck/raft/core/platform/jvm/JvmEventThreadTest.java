@@ -127,8 +127,8 @@ class JvmEventThreadTest {
         AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Void> later = new CompletableFuture<>();
         CountDownLatch cancelled = new CountDownLatch(1);
-        eventThread.execute(() -> awaitQuietly(
-                cancelled)); // Block the event thread, so that the timer can't fire before the test cancels it.
+        // Block the event thread, so that the timer can't fire before the test cancels it.
+        eventThread.execute(() -> awaitQuietly(cancelled));
         EventThread.Timer timer = eventThread.schedule(20_000_000, runs::incrementAndGet);
         eventThread.schedule(40_000_000, () -> later.complete(null));
         timer.cancel();

@@ -104,10 +104,8 @@ class StallWatchdogTest {
     void hungDiskIsReportedOnceAndSoIsItsRecovery() {
         Raft raft = core(1);
         raft.effects();
-        raft.step(
-                now,
-                new RaftEvent.Persisted(
-                        Long.MAX_VALUE)); // The vote is persisted; the write of the first entry never completes.
+        // The vote is persisted; the write of the first entry never completes.
+        raft.step(now, new RaftEvent.Persisted(Long.MAX_VALUE));
         raft.effects();
         pass(raft, LIMIT, false);
         assertEquals(List.of(), events, "not before the longest election timeout");

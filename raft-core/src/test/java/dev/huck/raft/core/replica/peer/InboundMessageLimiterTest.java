@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 class InboundMessageLimiterTest {
     private static final int WINDOW = 1_000;
     private static final int BUDGET = 5_000;
-    private static final int HALF_QUOTA_FRAME_BYTES =
-            872; // With the per-message overhead, two frames of the size above fill the quota for entries.
+    // With the per-message overhead, two frames of the size above fill the quota for entries.
+    private static final int HALF_QUOTA_FRAME_BYTES = 872;
 
     private static final PeerMessage ENTRIES = append(List.of(new LogEntry(1, 1, new byte[9])));
     private static final PeerMessage SNAPSHOT_CHUNK =

@@ -46,8 +46,8 @@ public final class VoterCatchUpCheck {
      */
     public void observe(long now, ConsensusView core, Configuration before) {
         while (!commitHistory.isEmpty() && commitHistory.getLast()[1] > committed.last()) {
-            commitHistory.removeLast(); // A committed entry was lost when all nodes lost power, which is allowed below
-            // durability HIGH.
+            // A committed entry was lost when all nodes lost power, which is allowed below durability HIGH.
+            commitHistory.removeLast();
         }
         if (commitHistory.isEmpty() || commitHistory.getLast()[1] < committed.last()) {
             commitHistory.addLast(new long[] {now, committed.last()});

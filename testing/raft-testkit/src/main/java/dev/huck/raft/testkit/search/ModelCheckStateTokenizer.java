@@ -254,9 +254,8 @@ final class ModelCheckStateTokenizer {
             number(LogEntryCodec.type(payload), meaning);
             tokens.local(LogEntryCodec.stamp(payload));
             if (LogEntryCodec.type(payload) == LogEntryCodec.CONFIGURATION) {
-                value(
-                        LogEntryCodec.configuration(entry.index(), payload),
-                        meaning); // A configuration contains store ids.
+                // A configuration contains store ids.
+                value(LogEntryCodec.configuration(entry.index(), payload), meaning);
             } else {
                 bytes(payload, 17, meaning);
             }

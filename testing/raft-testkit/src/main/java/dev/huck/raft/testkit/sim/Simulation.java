@@ -153,9 +153,8 @@ public final class Simulation {
                 && converges()) {
             long settledAt = world.now();
             application.verify();
-            if (world.violation() == null
-                    && !isBareQuorum) { // A bare quorum needs all its nodes, so no minority can be disconnected from
-                // it.
+            // A bare quorum needs all its nodes, so no minority can be disconnected from it.
+            if (world.violation() == null && !isBareQuorum) {
                 checkMinorityOutage();
                 tryRunUntil(() -> world.now() > settledAt + REQUEST_DRAIN_NANOS, REQUEST_DRAIN_NANOS);
                 cluster.checkAllMemoryReleased();

@@ -95,9 +95,8 @@ class MembershipRulesTest {
         Configuration after = configuration(10, VotingStatus.VOTER, VotingStatus.OUTGOING);
         rules.observe(new FakeCore(Role.LEADER, 3, 9, 9, after), before);
         rules.observe(new FakeCore(Role.FOLLOWER, 3, 9, 8, after), before);
-        rules.observe(
-                new FakeCore(Role.LEADER, 3, 11, 8, after),
-                before); // The leader has inherited this configuration from an earlier term.
+        // The leader has inherited this configuration from an earlier term.
+        rules.observe(new FakeCore(Role.LEADER, 3, 11, 8, after), before);
         expect();
         rules.observe(new FakeCore(Role.LEADER, 3, 9, 8, after), before);
         expect("no change before an own entry");
@@ -143,8 +142,8 @@ class MembershipRulesTest {
         Configuration gone = configuration(10, VotingStatus.VOTER, VotingStatus.VOTER);
         check.appended(new LogEntry(10, 2, LogEntryCodec.configuration(0, gone)));
         check.appended(new LogEntry(10, 3, LogEntryCodec.noop(0)));
-        check.checkActiveIsInLog(new FakeCore(
-                Role.FOLLOWER, 3, 11, 9, gone)); // The configuration entry has term 2, so the log still holds it.
+        // The configuration entry has term 2, so the log still holds it.
+        check.checkActiveIsInLog(new FakeCore(Role.FOLLOWER, 3, 11, 9, gone));
         expect();
         check.checkActiveIsInLog(new FakeCore(Role.FOLLOWER, 3, 10, 9, gone));
         expect("configuration safety");

@@ -38,8 +38,8 @@ final class LeaderKillSimulation {
                     profile = drawn;
                     hosts = machines;
                     drawn.forward = true;
-                    drawn.snapshotBytes =
-                            1 << 24; // A snapshot sent in place of entries would hide the outcome of their commands.
+                    // A snapshot sent in place of entries would hide the outcome of their commands.
+                    drawn.snapshotBytes = 1 << 24;
                     return new RegisterApplication(in, drawn, invariants, machines);
                 },
                 this::traced);

@@ -90,11 +90,12 @@ public final class DataLossBudget {
     private boolean isQuorumWithout(SimHost host, Configuration configuration) {
         return configuration.isQuorum(store -> {
             SimHost other = invariants.host(store);
+            // Other nodes must not recover from a corrupted state machine.
             return other != null
                     && other != host
                     && !other.mayHaveLostEntries()
                     && !other.isDamaged()
-                    && !corruption.affects(other); // Other nodes must not recover from a corrupted state machine.
+                    && !corruption.affects(other);
         });
     }
 }

@@ -267,9 +267,8 @@ public final class InvariantChecker implements SimLog.LogObserver {
                 watched.add(null);
             }
             watched.set(process.number(), before);
-            if (process.host()
-                    .isReverted()) { // A node restored from an old copy has forgotten its votes, and the other nodes
-                // ignore it.
+            // A node restored from an old copy has forgotten its votes, and the other nodes ignore it.
+            if (process.host().isReverted()) {
                 stores.putIfAbsent(running.storeId(), process.host());
             } else {
                 votes.started(running);
@@ -277,10 +276,10 @@ public final class InvariantChecker implements SimLog.LogObserver {
             }
         }
         CachedConsensusView core = before.core;
-        boolean hasCoreChanged = (isFirst || mayHaveChangedCore)
-                && core.refresh(); // Some checks only need to run when the core has changed.
-        if (syncWindow < Long.MAX_VALUE
-                && !process.hasDiskFailed()) { // After a disk error the node stops syncing and shuts down.
+        // Some checks only need to run when the core has changed.
+        boolean hasCoreChanged = (isFirst || mayHaveChangedCore) && core.refresh();
+        // After a disk error the node stops syncing and shuts down.
+        if (syncWindow < Long.MAX_VALUE && !process.hasDiskFailed()) {
             SimLog log = process.host().log();
             before.window.observe(
                     process.host().awakeNanos(world.eventStartNanos()),

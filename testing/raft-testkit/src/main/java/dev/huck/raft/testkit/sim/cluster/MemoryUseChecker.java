@@ -74,9 +74,9 @@ final class MemoryUseChecker {
             SimNodeHandle node = process == null || !process.isAlive() ? null : process.node();
             if (node != null) {
                 clients.checkIdle(node.memory());
-                if (committed(process)
-                        == last) { // Only nodes that are up to date are checked: a removed node keeps the blocked
-                    // commands that it last knew.
+                // Only nodes that are up to date are checked: a removed node keeps the blocked commands that it last
+                // knew.
+                if (committed(process) == last) {
                     clients.checkNoBlockedCommands(node.memory());
                 }
             }

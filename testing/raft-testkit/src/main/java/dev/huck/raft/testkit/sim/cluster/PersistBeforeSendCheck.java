@@ -57,9 +57,8 @@ final class PersistBeforeSendCheck {
             HardState durable = record == null ? new HardState(0, 0) : record.hardState();
             votes.voteSent(voter, term, candidate, durable.term(), durable.vote());
         } catch (IOException e) {
-            if (!from.host()
-                    .isRotten()) { // With injected bit rot, the file may have been damaged between its sync and this
-                // frame.
+            // With injected bit rot, the file may have been damaged between its sync and this frame.
+            if (!from.host().isRotten()) {
                 world.violated("votes are durable", "store " + voter + ": " + e.getMessage());
             }
         }

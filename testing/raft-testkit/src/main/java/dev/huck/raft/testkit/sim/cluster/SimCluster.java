@@ -182,8 +182,8 @@ public final class SimCluster {
             if (process.isAlive()) {
                 process.gate().disarm();
                 resume(process);
-                if (host.isDamaged()) { // Restart the node, so that it finds the damage now, while there are no other
-                    // faults.
+                // Restart the node, so that it finds the damage now, while there are no other faults.
+                if (host.isDamaged()) {
                     crash(host, false);
                     startIn(0, host);
                 }
@@ -209,8 +209,8 @@ public final class SimCluster {
     public void startIn(long delay, SimHost host) {
         world.scheduleAt(world.now() + delay, EventType.START, host.number(), 0, null, () -> {
             SimProcess before = host.process();
-            boolean dying =
-                    before != null && before.isDying(); // If the process is dying, another task starts its successor.
+            // If the process is dying, another task starts its successor.
+            boolean dying = before != null && before.isDying();
             if (!host.isUp() && !dying && !host.isPermanentlyDown() && !host.isLost()) {
                 start(host);
             }
@@ -261,10 +261,8 @@ public final class SimCluster {
         HostIoModel io = new HostIoModel(world, process, profile, disks, () -> faultsEnded, this::capToFaultPhase);
         double late = profile.rate(SimFaultKind.LATE_TIMERS);
         if (late > 0) {
-            profile.happened(
-                    SimFaultKind
-                            .LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will
-            // be late.
+            // Recorded at once, because dozens of timers fire per second and some will be late.
+            profile.happened(SimFaultKind.LATE_TIMERS);
         }
         SimEnvironment environment = new SimEnvironment(
                 world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));

@@ -101,9 +101,8 @@ final class SimEnvironment implements NodeEnvironment {
         }
         SimHost host = process.host();
         return new SimLogStore(host.log(), process.gate(), cost, acknowledged -> {
-            if (process.node()
-                    == null) { // Entries dropped during the start are lost data; entries dropped later are replaced by
-                // a leader.
+            // Entries dropped during the start are lost data; entries dropped later are replaced by a leader.
+            if (process.node() == null) {
                 host.recordLostEntries(acknowledged);
             }
         });

@@ -74,8 +74,8 @@ public final class SimHostAddressChanger {
         for (SimHost host : cluster.hosts()) {
             // This includes nodes that are not members yet, because they may be added before they learn of it.
             host.join((host == known ? another : known).address());
-            if (host.process()
-                    != null) { // A host that never ran a node was never told to join, and would create another cluster.
+            // A host that never ran a node was never told to join, and would create another cluster.
+            if (host.process() != null) {
                 cluster.startIn(choice.nextLong(1_000_000 * MICRO), host);
             }
         }

@@ -139,8 +139,8 @@ final class DiskFaultInjector {
         }
         Member holder = core.configuration().member(core.storeId());
         if (holder == null || holder.versions().protocolMax() < 2) {
-            return false; // The other nodes may need the entry, and would not request it from a node with the old
-            // protocol.
+            // The other nodes may need the entry, and would not request it from a node with the old protocol.
+            return false;
         }
         long newest = core.commitIndex();
         long term = core.termAt(newest);

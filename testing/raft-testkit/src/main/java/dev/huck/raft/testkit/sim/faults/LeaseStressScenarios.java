@@ -44,9 +44,8 @@ final class LeaseStressScenarios {
         }
         SimHost slowest = cluster.slowest();
         if (slowest != null && slowest != leader && random.nextBoolean()) {
-            return operator.transfer(
-                    slowest); // This prepares the next scenario: the lease of the node with the slowest clock lasts
-            // longest.
+            // This prepares the next scenario: the lease of the node with the slowest clock lasts longest.
+            return operator.transfer(slowest);
         }
         until = world.now() + OUTAGE_NANOS;
         switch (random.nextInt(6)) {

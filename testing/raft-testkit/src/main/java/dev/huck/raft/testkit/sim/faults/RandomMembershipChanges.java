@@ -122,10 +122,8 @@ final class RandomMembershipChanges {
         if (process == null) {
             return false;
         }
-        cluster.budget()
-                .onChangeRequested(
-                        process); // The change counts as pending from now on, because a paused process handles it
-        // later.
+        // The change counts as pending from now on, because a paused process handles it later.
+        cluster.budget().onChangeRequested(process);
         boolean isAsked = operator.act(
                 leader, text.toString(), node -> node.changeMembers(built).whenComplete((done, failure) -> {
                     cluster.budget().onChangeAnswered(process);

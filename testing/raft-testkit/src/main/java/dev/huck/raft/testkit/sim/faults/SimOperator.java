@@ -372,11 +372,8 @@ public final class SimOperator {
             cluster.wipe(host);
         }
         host.readmitted(false);
-        host.join(
-                waits[host.number()]
-                        ? "10.255.0.1:7481"
-                        : through.address()); // No node has the fixed address, so a node that is given it waits to be
-        // added.
+        // No node has the fixed address, so a node that is given it waits to be added.
+        host.join(waits[host.number()] ? "10.255.0.1:7481" : through.address());
         host.lost(false);
         cluster.startIn(random.nextLong(500 * MILLI), host);
         return true;

@@ -221,6 +221,7 @@ public final class SimulationRunProfile {
         if (random.nextInt(4) == 0) {
             return ConsensusLimits.DEFAULT;
         }
+        // Chunks are no smaller than this, because the largest snapshot has to be transferred within seconds.
         return new ConsensusLimits(
                 50 + random.nextInt(2_000),
                 200 + random.nextLong(8_000),
@@ -230,8 +231,7 @@ public final class SimulationRunProfile {
                 0,
                 0,
                 0,
-                200 + random.nextInt(400)); // Chunks are no smaller than this, because the largest snapshot has to be
-        // transferred within seconds.
+                200 + random.nextInt(400));
     }
 
     private static Durability durability(SimRandom random) {

@@ -209,9 +209,9 @@ public final class SimLog {
     }
 
     void truncateSuffix(long from) {
-        boolean isKept =
-                isFoundDamaged(); // Entries truncated to repair damage are not reported as dropped, because the node
-        // keeps the intact ones elsewhere.
+        // Entries truncated to repair damage are not reported as dropped, because the node keeps the intact ones
+        // elsewhere.
+        boolean isKept = isFoundDamaged();
         int keep = (int) (from - base.index() - 1);
         List<LogEntry> tail = entries.subList(keep, entries.size());
         List<LogEntry> gone = List.copyOf(tail);
