@@ -341,21 +341,22 @@ make_class_archive() (
 # upgrade of the package replaces the installed jars while the node runs.
 use_cached_jars() {
   local copy
-  copy=$CACHE_DIRECTORY/build-$(cat "$lib"/*.jar | cksum | cut -d' ' -f1)
+  copy=$CACHE_DIRECTORY/huck-jars-$(cat "$lib"/*.jar | cksum | cut -d' ' -f1)
   if [[ ! -d $copy ]]; then
-    with_lock "$CACHE_DIRECTORY/build.lock" 60 copy_jars "$copy" || {
+    with_lock "$CACHE_DIRECTORY/huck-jars.lock" 60 copy_jars "$copy" || {
       echo "$program: can't copy the jars to $CACHE_DIRECTORY; restart this node right after an upgrade" >&2
       return 0
     }
   fi
+  touch "$copy"
   lib=$copy/lib
 }
 
-# copy_jars FOLDER: also deletes all earlier copies but the newest, which another node may still use.
+# copy_jars FOLDER: also deletes all earlier copies but the most recently used one, which another node may still use.
 copy_jars() {
-  local staging=$CACHE_DIRECTORY/staging newest='' old
+  local staging=$CACHE_DIRECTORY/huck-jars.new newest='' old
   [[ ! -d $1 ]] || return 0
-  for old in "$CACHE_DIRECTORY"/build-*; do
+  for old in "$CACHE_DIRECTORY"/huck-jars-*; do
     if [[ $old -nt $newest ]]; then
       rm -rf "$newest"
       newest=$old
