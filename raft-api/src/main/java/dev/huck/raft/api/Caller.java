@@ -101,6 +101,16 @@ public interface Caller {
     }
 
     /**
+     * Whether the client's user may read and write all keys. The node checks only the keys that a command names, so a
+     * state machine calls this method for a command that reaches other keys.
+     *
+     * @return false if ACL key patterns restrict the user
+     */
+    default boolean mayUseAllKeys() {
+        return true;
+    }
+
+    /**
      * Submits a write on the state machine's behalf, to replicate a fact that only this node knows, such as the size of
      * its heap. The node sends the write at once, with all permissions, and discards the reply. The write usually
      * reaches the log before the command that is being routed, but it may also be lost.

@@ -19,12 +19,12 @@ final class LockPermissions {
     static void check(Caller caller, Command command, LockSessionIndex sessions) {
         switch (command.name()) {
             case "lock", "election", "semaphore", "barrier" -> {
-                if (command.count() > 0 && command.count() <= 2 && command.is(0, "LIST")) {
+                if (command.count() > 0 && command.count() <= 2 && command.is(0, "LIST") && !caller.mayUseAllKeys()) {
                     requireAllWithPrefix(caller, command.name(), command.count() == 1 ? "/" : command.string(1));
                 }
             }
             case "session" -> {
-                if (command.count() == 1 && command.is(0, "LIST")) {
+                if (command.count() == 1 && command.is(0, "LIST") && !caller.mayUseAllKeys()) {
                     requireAllWithPrefix(caller, "lock", "/");
                 } else if (command.count() == 2 && (command.is(0, "GET") || command.is(0, "CLOSE"))) {
                     requireClaimedPaths(caller, command, sessions);
@@ -43,7 +43,7 @@ final class LockPermissions {
     }
 
     private static void requireClaimedPaths(Caller caller, Command command, LockSessionIndex sessions) {
-        LockSession session = caller.limitedUser() == null ? null : sessions.find(LockArguments.session(command, 1));
+        LockSession session = caller.mayUseAllKeys() ? null : sessions.find(LockArguments.session(command, 1));
         if (session == null) {
             return;
         }

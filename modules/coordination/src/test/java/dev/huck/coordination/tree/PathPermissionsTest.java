@@ -2,6 +2,7 @@ package dev.huck.coordination.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.CoordinatorShell;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +79,20 @@ class PathPermissionsTest {
                     reply,
                     CoordinatorShell.text(wire.result((Object[]) command.split(" ")))
                             .split(" ")[0]);
+        }
+    }
+
+    @Test
+    void userWithAllKeysNeedsOnlyTheRightToSessionCommands() throws IOException {
+        NODE.send("ACL", "SETUSER", "monitor", "on", ">secret", "~*", "+session")
+                .orThrow();
+        String address = NODE.node(0).address();
+        try (RespTestClient wire =
+                new RespTestClient(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
+            wire.result("AUTH", "monitor", "secret").orThrow();
+            assertTrue(CoordinatorShell.text(wire.result("SESSION", "LIST")).contains(OTHER_SESSION));
+            assertTrue(CoordinatorShell.text(wire.result("SESSION", "GET", OTHER_SESSION))
+                    .contains("/other/leader"));
         }
     }
 

@@ -98,6 +98,11 @@ public final class ConnectionPrincipal {
         return hasAllPermissions && (needsNoPassword || usedStartupPassword || hasLoggedIn);
     }
 
+    /** Whether the connection's user is not restricted by key patterns. */
+    public boolean mayUseAllKeys() {
+        return hasAllPermissions() || (user != null && user.root().allKeys());
+    }
+
     /**
      * Authenticates the connection as a user.
      *

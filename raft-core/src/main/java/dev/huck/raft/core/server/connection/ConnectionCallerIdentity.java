@@ -160,6 +160,12 @@ final class ConnectionCallerIdentity implements Caller {
     }
 
     @Override
+    public boolean mayUseAllKeys() {
+        wasInspected = true;
+        return principal == null || principal.mayUseAllKeys();
+    }
+
+    @Override
     public void propose(Command write) {
         LocalClient client = LocalClient.internal(context, runner);
         // The connection's own command may wait for a leader, and must not overtake this write.
