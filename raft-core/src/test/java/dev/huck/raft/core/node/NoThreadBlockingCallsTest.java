@@ -28,7 +28,7 @@ class NoThreadBlockingCallsTest {
      * only lends its stack to the state machine thread.
      */
     private static final Set<String> EXEMPT_FILES = Set.of(
-            "JvmEventThread.java",
+            "TaskQueueThread.java",
             "FileSystemDisk.java",
             "FileReads.java",
             "AbstractNode.java",

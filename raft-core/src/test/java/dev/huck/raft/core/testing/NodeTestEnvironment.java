@@ -15,7 +15,7 @@ import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.jvm.JvmEventThread;
+import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -149,7 +149,7 @@ public class NodeTestEnvironment implements NodeEnvironment {
 
     @Override
     public EventThread newThread(String name) {
-        return new JvmEventThread("test-" + name, cause -> {
+        return new TaskQueueThread("test-" + name, cause -> {
             throw new AssertionError(cause);
         });
     }

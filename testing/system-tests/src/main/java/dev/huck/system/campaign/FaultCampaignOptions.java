@@ -1,7 +1,7 @@
 package dev.huck.system.campaign;
 
 import dev.huck.harness.RepositoryPaths;
-import dev.huck.raft.testkit.cli.ProgressFile;
+import dev.huck.raft.testkit.cli.ResumableRunLedgerFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class FaultCampaignOptions {
             ToLongFunction<R> violations,
             Function<List<R>, String> summary)
             throws Exception {
-        try (ProgressFile file = ledger == null ? null : ProgressFile.open(ledger)) {
+        try (ResumableRunLedgerFile file = ledger == null ? null : ResumableRunLedgerFile.open(ledger)) {
             List<R> done = new ArrayList<>();
             for (String line : file == null ? List.<String>of() : file.lines()) {
                 if (line.endsWith(suffix)) {

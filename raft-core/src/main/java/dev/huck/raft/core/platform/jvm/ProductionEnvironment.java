@@ -54,7 +54,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final Consumer<Throwable> failed;
     private final FileSystemDisk disk;
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
-    private final List<JvmEventThread> threads = new ArrayList<>();
+    private final List<TaskQueueThread> threads = new ArrayList<>();
     private boolean forgetsLog;
 
     /**
@@ -106,7 +106,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
 
     @Override
     public synchronized EventThread newThread(String name) {
-        JvmEventThread thread = new JvmEventThread("huck-" + name + "-" + options.address(), failed);
+        TaskQueueThread thread = new TaskQueueThread("huck-" + name + "-" + options.address(), failed);
         threads.add(thread);
         return thread;
     }
@@ -275,7 +275,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
             threads.get(i).close();
         }
         boolean ended = true;
-        for (JvmEventThread thread : threads) {
+        for (TaskQueueThread thread : threads) {
             ended &= hasEnded(thread);
         }
         if (ended) {
@@ -285,7 +285,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
         }
     }
 
-    private static boolean hasEnded(JvmEventThread thread) {
+    private static boolean hasEnded(TaskQueueThread thread) {
         try {
             return thread.awaitEnd(THREAD_STOP_TIMEOUT);
         } catch (InterruptedException e) {

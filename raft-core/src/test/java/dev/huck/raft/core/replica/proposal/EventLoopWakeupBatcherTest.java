@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.platform.env.BatchingQueue;
-import dev.huck.raft.core.platform.jvm.JvmEventThread;
+import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.ManualEventThread;
@@ -107,7 +107,7 @@ final class EventLoopWakeupBatcherTest {
     void noRequestIsMissedWhenSubmittedWhileTheLimitIsLowered() throws Exception {
         List<QueuedClientCommand> operation = writes(1);
         Semaphore found = new Semaphore(0);
-        JvmEventThread thread = new JvmEventThread("loop", failure -> {});
+        TaskQueueThread thread = new TaskQueueThread("loop", failure -> {});
         List<EventLoopWakeupBatcher> own = new ArrayList<>();
         BatchingQueue<Object> racing = new BatchingQueue<>(thread, 10, items -> {
             if (items.contains(operation)) {

@@ -9,7 +9,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.core.platform.jvm.JvmEventThread;
+import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -100,7 +100,7 @@ final class ConcurrentConnectionsStressTest {
     @Test
     void everyConnectionGetsCorrectRepliesInOrderUnderConcurrency() throws Exception {
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        JvmEventThread machineThread = new JvmEventThread("machine", e -> failure.compareAndSet(null, e));
+        TaskQueueThread machineThread = new TaskQueueThread("machine", e -> failure.compareAndSet(null, e));
         ConcurrentLinkedQueue<List<QueuedClientCommand>> submitted = new ConcurrentLinkedQueue<>();
         CommandProcessingFixture shell = new CommandProcessingFixture(
                 new MemoryDisk(), CounterPerClientMachine::new, machineThread, submitted::add);

@@ -31,7 +31,7 @@ final class SimulationSeedLedger implements AutoCloseable {
             "from=(-?\\d+) seeds=(\\d+) violations=(\\d+) events=(\\d+) seconds=\\S+ hash=\\S+ code=\\S+ failed=\\S+"
                     + " runs=(.*)");
 
-    private final ProgressFile file;
+    private final ResumableRunLedgerFile file;
     /** The options of the runs, without the seed. */
     private final String runOptions;
 
@@ -40,7 +40,7 @@ final class SimulationSeedLedger implements AutoCloseable {
 
     private record SeedBlock(long from, long seeds, long violations, long events) {}
 
-    private SimulationSeedLedger(ProgressFile file, String runOptions) throws IOException {
+    private SimulationSeedLedger(ResumableRunLedgerFile file, String runOptions) throws IOException {
         this.file = file;
         this.runOptions = runOptions;
         this.code = code();
@@ -53,12 +53,12 @@ final class SimulationSeedLedger implements AutoCloseable {
      * @throws IOException if the file cannot be opened, is open in another process, or is not a ledger
      */
     static SimulationSeedLedger open(Path file, SimulationRunSpec spec) throws IOException {
-        return open(file, ProgressFile.open(file), spec);
+        return open(file, ResumableRunLedgerFile.open(file), spec);
     }
 
     /** Like {@link #open(Path, SimulationRunSpec)}, but waits while another process has the ledger open. */
     static SimulationSeedLedger await(Path file, SimulationRunSpec spec) throws IOException {
-        return open(file, ProgressFile.await(file), spec);
+        return open(file, ResumableRunLedgerFile.await(file), spec);
     }
 
     /** Returns the path of the user's ledger, which all checkouts on this computer share. Creates its directory. */
@@ -70,7 +70,8 @@ final class SimulationSeedLedger implements AutoCloseable {
         return Files.createDirectories(folder.resolve("huck")).resolve("seeds.txt");
     }
 
-    private static SimulationSeedLedger open(Path file, ProgressFile lines, SimulationRunSpec spec) throws IOException {
+    private static SimulationSeedLedger open(Path file, ResumableRunLedgerFile lines, SimulationRunSpec spec)
+            throws IOException {
         SimulationSeedLedger ledger =
                 new SimulationSeedLedger(lines, spec.toString().replaceFirst("--seed -?\\d+ ?", ""));
         for (String line : lines.lines()) {

@@ -298,7 +298,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
             before.progress.observe(core);
             before.appendOnly.observe(core);
         }
-        if (core.term() >= ForeignClusterFrames.FIRST_TERM) {
+        if (core.term() >= ForeignClusterFrameFactory.FIRST_TERM) {
             world.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
         }
         if (process.isAlive() && core.role() == Role.LEADER) { // After a crash, the log may have changed.

@@ -154,7 +154,7 @@ public final class SimNetwork {
             scheduleDelivery(sender, target, damaged);
         }
         if (profile.happens(random, SimFaultKind.STRANGER) && target.hasJoined()) {
-            scheduleDelivery(null, target, ForeignClusterFrames.frame(frame, random));
+            scheduleDelivery(null, target, ForeignClusterFrameFactory.frame(frame, random));
         }
         double replays = profile.rate(SimFaultKind.REPLAY);
         if (replays > 0 || profile.rate(SimFaultKind.GHOSTS) > 0) {

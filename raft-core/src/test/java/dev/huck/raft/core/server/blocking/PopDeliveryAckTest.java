@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests delivery acknowledgements. A pop of the element "registered" asks for an acknowledgement, which pushes the
  * element "receipt".
  */
-class DeliveryAckTest extends PopDeliveryTestBase {
+class PopDeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void ackIsSentForCommandThatDidNotBlock() {
         shell.commit("push registered");

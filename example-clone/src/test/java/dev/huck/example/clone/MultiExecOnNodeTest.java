@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions on a real node, which has built-in commands in addition to those of the state machine. */
-class NodeTransactionsTest {
+class MultiExecOnNodeTest {
     private static final ErrorReply ABORTED =
             new ErrorReply("EXECABORT Transaction discarded because of previous errors.");
 

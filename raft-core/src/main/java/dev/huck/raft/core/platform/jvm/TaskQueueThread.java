@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * that it uses. The thread ends only when it is closed, whatever a task throws. Neither closing nor surviving a failure
  * allocates memory.
  */
-public final class JvmEventThread implements EventThread {
-    private static final Logger LOG = LoggerFactory.getLogger(JvmEventThread.class);
+public final class TaskQueueThread implements EventThread {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskQueueThread.class);
 
     /** How many tasks may run before timers are checked again. */
     private static final int MAX_TASKS_PER_BATCH = 64;
@@ -43,7 +43,7 @@ public final class JvmEventThread implements EventThread {
      * @param failed called with anything a task throws, on this thread and before the next task; must stop the node. If
      *     the handler runs out of memory, it is called again until it succeeds or this thread is closed
      */
-    public JvmEventThread(String name, Consumer<Throwable> failed) {
+    public TaskQueueThread(String name, Consumer<Throwable> failed) {
         this.failed = failed;
         this.thread = new Thread(this::work, name);
         thread.setDaemon(true);

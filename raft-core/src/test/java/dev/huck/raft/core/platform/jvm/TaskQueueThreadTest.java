@@ -22,11 +22,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class JvmEventThreadTest {
+class TaskQueueThreadTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private final LinkedBlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
-    private final JvmEventThread eventThread = new JvmEventThread("a-thread", failures::add);
+    private final TaskQueueThread eventThread = new TaskQueueThread("a-thread", failures::add);
 
     @AfterEach
     void end() throws InterruptedException {
@@ -67,7 +67,7 @@ class JvmEventThreadTest {
     /** Two threads pass a task back and forth; a lost wake-up would hang the test. */
     @Test
     void sleepingThreadIsWokenByEveryTask() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-thread", failures::add);
+        TaskQueueThread other = new TaskQueueThread("another-thread", failures::add);
         CountDownLatch done = new CountDownLatch(20_000);
         bounce(eventThread, other, done);
         assertTrue(done.await(60, TimeUnit.SECONDS), () -> done.getCount() + " bounces to go");
@@ -233,7 +233,7 @@ class JvmEventThreadTest {
 
     @Test
     void failureHandlerThatThrowsDoesNotEndTheThread() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
+        TaskQueueThread other = new TaskQueueThread("another-thread", thrown -> {
             throw new IllegalStateException("the handler too");
         });
         CompletableFuture<Thread> next = new CompletableFuture<>();
@@ -251,7 +251,7 @@ class JvmEventThreadTest {
     void handlerThatRunsOutOfMemoryIsCalledAgainBeforeTheNextTask() throws Exception {
         OutOfMemoryError planned = new OutOfMemoryError("as planned");
         AtomicInteger calls = new AtomicInteger();
-        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
+        TaskQueueThread other = new TaskQueueThread("another-thread", thrown -> {
             if (calls.incrementAndGet() == 1) {
                 throw planned;
             }
@@ -268,7 +268,7 @@ class JvmEventThreadTest {
 
     @Test
     void threadWhoseFailureHandlerAlwaysRunsOutOfMemoryCanBeClosed() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
+        TaskQueueThread other = new TaskQueueThread("another-thread", thrown -> {
             throw new OutOfMemoryError("the handler too");
         });
         other.execute(() -> {

@@ -13,11 +13,11 @@ import java.util.zip.CRC32C;
  * Creates frames that nodes must ignore because they come from another cluster, group or protocol version. The frames
  * carry an impossibly high term, which reveals a node that accepts one.
  */
-final class ForeignClusterFrames {
+final class ForeignClusterFrameFactory {
     /** No simulated cluster reaches this term by itself. */
     static final long FIRST_TERM = 1_000_000;
 
-    private ForeignClusterFrames() {}
+    private ForeignClusterFrameFactory() {}
 
     /**
      * Returns a frame with the addressing of a real frame, except for one difference that obliges the receiver to

@@ -16,12 +16,12 @@ import java.util.List;
  * the work can be interrupted at any time and continued. Only one process at a time can have the file open. Not
  * thread-safe.
  */
-public final class ProgressFile implements AutoCloseable {
+public final class ResumableRunLedgerFile implements AutoCloseable {
     private final FileChannel channel;
     private final FileLock lock;
     private final List<String> lines;
 
-    private ProgressFile(FileChannel channel, FileLock lock, List<String> lines) {
+    private ResumableRunLedgerFile(FileChannel channel, FileLock lock, List<String> lines) {
         this.channel = channel;
         this.lock = lock;
         this.lines = lines;
@@ -32,7 +32,7 @@ public final class ProgressFile implements AutoCloseable {
      *
      * @throws IOException if the file cannot be opened, or is open in another process
      */
-    public static ProgressFile open(Path file) throws IOException {
+    public static ResumableRunLedgerFile open(Path file) throws IOException {
         return open(file, false);
     }
 
@@ -42,11 +42,11 @@ public final class ProgressFile implements AutoCloseable {
      *
      * @throws IOException if the file cannot be opened, or is already open in this process
      */
-    static ProgressFile await(Path file) throws IOException {
+    static ResumableRunLedgerFile await(Path file) throws IOException {
         return open(file, true);
     }
 
-    private static ProgressFile open(Path file, boolean waits) throws IOException {
+    private static ResumableRunLedgerFile open(Path file, boolean waits) throws IOException {
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         FileLock lock;
@@ -63,7 +63,7 @@ public final class ProgressFile implements AutoCloseable {
         String whole = text.substring(0, text.lastIndexOf('\n') + 1);
         channel.truncate(whole.getBytes(StandardCharsets.UTF_8).length);
         channel.position(channel.size());
-        return new ProgressFile(channel, lock, whole.lines().toList());
+        return new ResumableRunLedgerFile(channel, lock, whole.lines().toList());
     }
 
     /** Returns the lines that the file had when it was opened. */
