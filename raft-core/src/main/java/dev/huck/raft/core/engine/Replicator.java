@@ -81,6 +81,15 @@ public interface Replicator {
     /** Asks the leader for its commit index. The answer, if any, arrives through {@link ReplicatedMachine#onCommitIndexConfirmed}. */
     void requestCommitIndex();
 
+    /**
+     * Returns the index up to which an earlier process of this node may have applied entries that its log has lost.
+     *
+     * @return 0 if the log was complete at startup; {@link Long#MAX_VALUE} until the node has recovered
+     */
+    default long lastPossiblyLostIndex() {
+        return 0;
+    }
+
     /** Whether the caller runs on the engine's event loop, which every write needs. */
     default boolean isOnEventLoop() {
         return false;

@@ -13,9 +13,14 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,16 +43,23 @@ class CommandThrowsErrorTest {
     /** A depth of recursion that overflows a normal stack even as compiled code, and fits the stack of a trial. */
     private static final int DEEP = 300_000;
 
+    private static final byte[] TOPIC = {1};
+
     /** The state machine threads on which the command {@code fragile} fails. */
     private final Set<Thread> fragileThreads = ConcurrentHashMap.newKeySet();
     /** Whether the command {@code fragile} fails on every thread. */
     private volatile boolean isAlwaysFragile;
 
+    /** Whether the command {@code unlinked} fails, with an error that only all members together may drop. */
+    private volatile boolean isClassMissing;
+
     private volatile Thread lastReader = Thread.currentThread();
     private final AtomicInteger fragileFailures = new AtomicInteger();
+    private final AtomicInteger tickFailures = new AtomicInteger();
+    private final AtomicInteger blockedExecutions = new AtomicInteger();
     private TestCluster cluster = TestCluster.of(1, LetterMachine::new);
 
-    /** Each write appends its first argument to a text, and only then may fail. */
+    /** Each write appends its first argument to a text, and only then may fail. Ticks fail while it ends with "!". */
     private final class LetterMachine implements Machine {
         private String letters = "";
 
@@ -62,19 +74,48 @@ class CommandThrowsErrorTest {
                         Reply::text);
                 return;
             }
+            if (command.name().equals("block")) {
+                applier.writeOrWait((context, blocked, reply) -> blockThenFail(context), command);
+                return;
+            }
             applier.write(
                     context -> {
                         letters += command.string(0);
+                        context.signal(TOPIC);
                         if (command.name().equals("recurse")) {
                             assertEquals(command.integer(1), depth(command.integer(1)));
                         } else if (command.name().equals("fragile")
                                 && (isAlwaysFragile || fragileThreads.contains(Thread.currentThread()))) {
                             fragileFailures.incrementAndGet();
                             throw new AssertionError("planned");
+                        } else if (command.name().equals("unlinked") && isClassMissing) {
+                            fragileFailures.incrementAndGet();
+                            throw new NoClassDefFoundError("planned");
                         }
                         return letters;
                     },
                     Reply::text);
+        }
+
+        private void blockThenFail(WriteContext context) {
+            if (context.hasWaited()) {
+                letters += "X";
+                throw new AssertionError("planned");
+            }
+            assertTrue(context.await(Duration.ofMinutes(1), TOPIC));
+            blockedExecutions.incrementAndGet();
+        }
+
+        @Override
+        public long nextTick() {
+            return letters.endsWith("!") ? 0 : Long.MAX_VALUE;
+        }
+
+        @Override
+        public void tick(WriteContext context) {
+            letters += "T";
+            tickFailures.incrementAndGet();
+            throw new AssertionError("planned");
         }
 
         @Override
@@ -181,6 +222,56 @@ class CommandThrowsErrorTest {
         isAlwaysFragile = false;
         restartAll(1);
         awaitLetters("a", 1);
+    }
+
+    @Test
+    void failureOnANodeThatHasLostItsLogIsNoVoteToDrop() throws IOException {
+        start(3, options -> {});
+        int leader = cluster.leader();
+        int damaged = (leader + 1) % 3;
+        cluster.kill(damaged);
+        try (Stream<Path> files = Files.walk(cluster.directory(damaged).resolve("log"))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+        isClassMissing = true;
+        var unused = cluster.node(leader).client().send("unlinked", "a");
+        await("the command to fail on two nodes", () -> fragileFailures.get() >= 2);
+        cluster.restart(damaged);
+        await("the command and its trial to fail on all nodes", () -> fragileFailures.get() >= 6);
+        isClassMissing = false;
+        restartAll(3);
+        awaitLetters("a", 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void droppedTicksBackOffSoThatAWriteCanCorrectTheState(int nodes) {
+        start(nodes, options -> {});
+        long startedAt = System.nanoTime();
+        assertEquals("!", cluster.send("add", "!").asString());
+        await("three ticks to fail", () -> tickFailures.get() >= 3 * nodes);
+        assertTrue(System.nanoTime() - startedAt >= TimeUnit.SECONDS.toNanos(1 + 2));
+        awaitLetters("!", nodes);
+        assertEquals("!a", send(cluster.leader(), "add", "a").asString());
+        awaitLetters("!a", nodes);
+    }
+
+    @Test
+    void wokenCommandThatFailsIsDroppedAndTheWakingWriteIsKept() {
+        start(3, options -> {});
+        int leader = cluster.leader();
+        CompletableFuture<Result> blocked =
+                cluster.node(leader).client().send("block").toCompletableFuture();
+        await("the command to block", () -> blockedExecutions.get() >= 3);
+        assertEquals("a", send(leader, "add", "a").asString());
+        await("the blocked command's reply", blocked::isDone);
+        assertDropped(blocked.join());
+        awaitLetters("a", 3);
+        assertEquals("ab", send(leader, "add", "b").asString());
+        restartAll(3);
+        awaitLetters("ab", 3);
     }
 
     @Test

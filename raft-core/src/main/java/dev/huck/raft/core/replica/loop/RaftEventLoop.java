@@ -11,6 +11,7 @@ import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
@@ -52,6 +53,7 @@ public final class RaftEventLoop {
     private final StallTimer stallTimer = new StallTimer();
 
     private volatile RaftStatusView view;
+    private volatile long lastPossiblyLostIndex;
     private volatile boolean stopped;
     private boolean broken;
     private long tickAt = Long.MAX_VALUE;
@@ -81,6 +83,7 @@ public final class RaftEventLoop {
         this.raft = group.raft;
         this.effects = new EffectExecutor(group);
         this.view = RaftStatusView.of(raft);
+        this.lastPossiblyLostIndex = isRecovering(view) ? Long.MAX_VALUE : 0;
     }
 
     public void start() {
@@ -128,6 +131,14 @@ public final class RaftEventLoop {
 
     RaftStatusView view() {
         return view;
+    }
+
+    long lastPossiblyLostIndex() {
+        return lastPossiblyLostIndex;
+    }
+
+    private static boolean isRecovering(RaftStatusView status) {
+        return status.loss() != DataLossCause.NONE || status.repairing();
     }
 
     boolean isStopped() {
@@ -272,6 +283,9 @@ public final class RaftEventLoop {
         // Publish the status before any message is sent: if this iteration gave up the lease, readers must learn that
         // before the next leader does.
         view = RaftStatusView.of(raft);
+        if (lastPossiblyLostIndex == Long.MAX_VALUE && !isRecovering(view)) {
+            lastPossiblyLostIndex = raft.last().index();
+        }
         for (RaftEffect effect : wanted) {
             group.observer.beforeEffect(effect, view, group.machine.appliedIndex());
             effect.handle(effects);

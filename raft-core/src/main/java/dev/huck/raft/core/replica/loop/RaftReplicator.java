@@ -86,6 +86,11 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public long lastPossiblyLostIndex() {
+        return loop.lastPossiblyLostIndex();
+    }
+
+    @Override
     public boolean isOnEventLoop() {
         return loop.isCurrentThread();
     }

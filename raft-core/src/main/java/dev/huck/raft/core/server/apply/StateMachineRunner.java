@@ -164,8 +164,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.authenticator = shared.authenticator();
         this.pubSub = shared.pubSub();
         this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator);
+        WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
-                env, thread, inbox::post, state, replicator, options.forward(), clients::openInternal);
+                env, thread, inbox::post, state, executor, replicator, options.forward(), clients::openInternal);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         this.deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients::openForwarding);
         this.elementRestorer = new UndeliveredPopRestorer(thread, clients::openForwarding);
@@ -196,7 +197,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks);
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
-        WriteExecutor executor = new WriteExecutor();
         CommittedCommandRunner commands = new CommittedCommandRunner(
                 state,
                 executor,

@@ -304,7 +304,9 @@ public final class FailedStepResolver {
         } else if (mayDrop(awaited)) {
             send(Kind.DROP, awaited.step, awaited.lastReadIndex);
         } else if (!awaited.isReported) {
-            send(awaited.step.equals(firstUncompleted) ? Kind.FAILED : Kind.REPLAY_FAILED, awaited.step, self);
+            boolean isFirstExecution =
+                    awaited.step.equals(firstUncompleted) && awaited.step.index() > replicator.lastPossiblyLostIndex();
+            send(isFirstExecution ? Kind.FAILED : Kind.REPLAY_FAILED, awaited.step, self);
         }
     }
 

@@ -79,6 +79,11 @@ public final class ApplyStepPolicies {
                         && applied < each.getValue().decidedAt());
     }
 
+    /** Whether a state at this index has yet to apply an entry that is known to drop a step. */
+    boolean hasUnappliedDrop(long applied) {
+        return decisions.values().stream().anyMatch(each -> each.policy() == Policy.DROP && applied < each.decidedAt());
+    }
+
     /** Forgets the policies that a snapshot at this index makes unnecessary. */
     public void forgetThrough(long applied) {
         decisions.values().removeIf(decision -> decision.decidedAt() <= applied);

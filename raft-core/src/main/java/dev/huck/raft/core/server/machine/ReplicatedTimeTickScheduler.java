@@ -23,11 +23,14 @@ public final class ReplicatedTimeTickScheduler {
     private static final long MAX_CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
     private static final long RETRY_NANOS = 100_000_000L;
+    private static final long MIN_BACK_OFF_NANOS = 1_000_000_000L;
+    private static final int MAX_BACK_OFF_DOUBLINGS = 5;
 
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> inbox;
     private final ReplicatedState state;
+    private final WriteExecutor executor;
     private final Replicator replicator;
     private final boolean isForwarding;
     private final Supplier<InternalClient> clients;
@@ -43,12 +46,17 @@ public final class ReplicatedTimeTickScheduler {
     private long lastChangedAt;
     private EventThread.@Nullable Timer timer;
     private long timerAt;
+    /** The index of the last dropped tick, and the monotonic time at which this node noticed it. */
+    private long droppedTickIndex;
+
+    private long droppedTickAt;
 
     /**
      * Creates a scheduler with no tick scheduled.
      *
      * @param thread the state machine thread
      * @param inbox runs a task in a batch of the state machine thread
+     * @param executor counts the dropped ticks
      * @param isForwarding whether this node accepts writes while it is a follower
      * @param clients opens a client for internal commands
      */
@@ -57,6 +65,7 @@ public final class ReplicatedTimeTickScheduler {
             EventThread thread,
             Consumer<Runnable> inbox,
             ReplicatedState state,
+            WriteExecutor executor,
             Replicator replicator,
             boolean isForwarding,
             Supplier<InternalClient> clients) {
@@ -65,6 +74,7 @@ public final class ReplicatedTimeTickScheduler {
         this.thread = thread;
         this.inbox = inbox;
         this.state = state;
+        this.executor = executor;
         this.replicator = replicator;
         this.clients = clients;
     }
@@ -87,6 +97,11 @@ public final class ReplicatedTimeTickScheduler {
         if (state.readContext().nanos() != lastReplicatedTime) {
             lastReplicatedTime = state.readContext().nanos();
             lastChangedAt = environment.nanoTime();
+        }
+        recordDroppedTick();
+        if (!isTickInFlight && !nextReaders.isEmpty()) {
+            tick(); // These reads have waited for the back-off.
+            return;
         }
         if (isTickInFlight || state.outOfServiceError() != null || !state.allSupportBlocking()) {
             return;
@@ -139,7 +154,36 @@ public final class ReplicatedTimeTickScheduler {
         }
     }
 
+    private void recordDroppedTick() {
+        if (executor.lastDroppedTickIndex() != droppedTickIndex) {
+            droppedTickIndex = executor.lastDroppedTickIndex();
+            droppedTickAt = environment.nanoTime();
+        }
+    }
+
+    /**
+     * Returns how long the next tick must wait. A tick that throws an {@link Error} takes all nodes out of service and
+     * stays due, so without a back-off no write could correct the state.
+     */
+    private long remainingBackOffNanos() {
+        if (state.outOfServiceError() == null && executor.policies().hasUnappliedDrop(state.index())) {
+            return RETRY_NANOS; // The replay may not have reached a dropped tick yet.
+        }
+        recordDroppedTick();
+        int dropped = executor.consecutiveDroppedTicks();
+        if (dropped == 0) {
+            return 0;
+        }
+        long backOff = MIN_BACK_OFF_NANOS << Math.min(dropped - 1, MAX_BACK_OFF_DOUBLINGS);
+        return backOff - (environment.nanoTime() - droppedTickAt);
+    }
+
     private void tick() {
+        long backOff = remainingBackOffNanos();
+        if (backOff > 0) {
+            checkAfter(backOff);
+            return;
+        }
         isTickInFlight = true;
         readers = nextReaders;
         nextReaders = new ArrayList<>();

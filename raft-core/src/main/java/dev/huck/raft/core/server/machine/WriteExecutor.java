@@ -29,6 +29,8 @@ public final class WriteExecutor {
     private final RecordingApplier applier = new RecordingApplier();
     private final ApplyStepPolicies policies = new ApplyStepPolicies();
     private boolean alwaysBuildsReplies;
+    private long lastDroppedTickIndex;
+    private int consecutiveDroppedTicks;
 
     /** Returns the policies by which this executor runs or skips its steps. */
     public ApplyStepPolicies policies() {
@@ -178,10 +180,31 @@ public final class WriteExecutor {
      */
     boolean tick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         Policy policy = policies.beginStep();
-        if (policy == Policy.NORMAL) {
-            return runTick(machine, context);
+        boolean isAfterLastDrop = context.index() > lastDroppedTickIndex; // A rebuild replays earlier ticks.
+        if (policy == Policy.DROP) {
+            if (isAfterLastDrop) {
+                lastDroppedTickIndex = context.index();
+                consecutiveDroppedTicks++;
+            }
+            return false;
         }
-        return policy != Policy.DROP && runOnLargeStack(policy, () -> runTick(machine, context));
+        boolean isCompleted = policy == Policy.NORMAL
+                ? runTick(machine, context)
+                : runOnLargeStack(policy, () -> runTick(machine, context));
+        if (isAfterLastDrop) {
+            consecutiveDroppedTicks = 0;
+        }
+        return isCompleted;
+    }
+
+    /** Returns the index of the newest entry with a dropped tick; 0 if no tick was dropped. */
+    long lastDroppedTickIndex() {
+        return lastDroppedTickIndex;
+    }
+
+    /** Returns how many ticks were dropped since the last tick that ran. */
+    int consecutiveDroppedTicks() {
+        return consecutiveDroppedTicks;
     }
 
     private static boolean runTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
