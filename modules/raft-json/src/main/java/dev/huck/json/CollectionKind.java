@@ -78,7 +78,7 @@ record CollectionKind(String name, @Nullable String comparator) {
     }
 
     static CollectionKind of(Object collection) {
-        if (collection.getClass() == LinkedHashMap.class && isAccessOrdered(collection)) {
+        if (collection.getClass() == LinkedHashMap.class && isAccessOrdered((LinkedHashMap<?, ?>) collection)) {
             return new CollectionKind(ACCESS_ORDERED, null);
         }
         Comparator<?> comparator = comparatorOf(collection);
@@ -89,10 +89,28 @@ record CollectionKind(String name, @Nullable String comparator) {
         return SORTED.stream().anyMatch(sorted -> sorted.isAssignableFrom(type));
     }
 
-    /** Tries the order on a clone, because {@code LinkedHashMap} does not reveal it. */
+    /** Tries an access, because {@code LinkedHashMap} does not reveal its mode. The map keeps its order. */
+    private static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
+        if (map.size() < 2) {
+            return isCloneAccessOrdered(map);
+        }
+        Object eldest = map.keySet().iterator().next();
+        access(map, eldest);
+        if (map.keySet().iterator().next() == eldest) {
+            return false;
+        }
+        new ArrayList<>(map.keySet()).subList(0, map.size() - 1).forEach(key -> access(map, key));
+        return true;
+    }
+
+    @SuppressWarnings("ReturnValueIgnored") // only the effect on the order is needed
+    private static void access(LinkedHashMap<?, ?> map, @Nullable Object key) {
+        map.get(key);
+    }
+
     @SuppressWarnings("unchecked") // the clone is emptied first
-    private static boolean isAccessOrdered(Object map) {
-        Map<Integer, Integer> probe = (Map<Integer, Integer>) ((LinkedHashMap<?, ?>) map).clone();
+    private static boolean isCloneAccessOrdered(LinkedHashMap<?, ?> map) {
+        Map<Integer, Integer> probe = (Map<Integer, Integer>) map.clone();
         probe.clear();
         List.of(1, 2, 1).forEach(key -> probe.put(key, key));
         return probe.keySet().iterator().next() == 2;

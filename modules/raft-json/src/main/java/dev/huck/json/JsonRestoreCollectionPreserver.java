@@ -52,10 +52,11 @@ final class JsonRestoreCollectionPreserver {
         return initial == null ? null : initial.collection();
     }
 
-    /** Whether the field at a JSON pointer still holds a collection of its initial kind. */
-    boolean preserves(String pointer, CollectionKind kind) {
+    /** Returns the initial collection of the field at a JSON pointer, if it is of the given kind; or else null. */
+    @Nullable
+    Object preserved(String pointer, CollectionKind kind) {
         InitialCollection initial = pointer.isEmpty() ? null : byField.get(pointer.substring(1));
-        return initial != null && kind.equals(CollectionKind.of(initial.collection()));
+        return initial != null && kind.equals(CollectionKind.of(initial.collection())) ? initial.collection() : null;
     }
 
     /**

@@ -73,7 +73,7 @@ final class JsonStateCodec {
     byte[] write() throws IOException {
         ObjectIndex written;
         try {
-            written = ObjectIndex.write(JSON, state);
+            written = ObjectIndex.write(JSON, state, state.getClass());
         } catch (JsonMappingException e) {
             throw JsonTrialRestore.unwritable(state, e);
         }

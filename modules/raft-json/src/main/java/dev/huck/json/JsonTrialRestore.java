@@ -12,11 +12,13 @@ import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +27,17 @@ import org.jspecify.annotations.Nullable;
  * the state. The outcome depends only on the state, so it is the same on every node.
  */
 final class JsonTrialRestore {
+    /** A field's copy, and the byte range of the state's JSON from which it was read; empty if it has no name there. */
+    private record FieldCopy(@Nullable Object value, int start, int end) {}
+
+    private record SortedCopy(String field, String pointer, Object original, Object copy) {}
+
     private final JsonMapper json;
     private final Object state;
     private final ObjectIndex written;
     private final RestoreContext trial;
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
+    private final List<SortedCopy> sortedCopies = new ArrayList<>();
 
     JsonTrialRestore(
             JsonMapper json, Object state, ObjectIndex written, JsonRestoreCollectionPreserver initialCollections) {
@@ -45,20 +53,55 @@ final class JsonTrialRestore {
      * @throws IOException if a field would differ after a restore
      */
     Map<String, RestoreHint> run() throws IOException {
+        checkViews();
         JavaType type = json.constructType(state.getClass());
         Map<String, AnnotatedMember> fields = JsonRoundTripCheck.fields(json, type);
-        for (Map.Entry<String, @Nullable Object> copy : readFields(type).entrySet()) {
+        for (Map.Entry<String, FieldCopy> copy : readFields(type).entrySet()) {
             AnnotatedMember field = fields.get(copy.getKey());
             if (field != null) {
                 compare(copy.getKey(), field.getValue(state), copy.getValue());
             }
         }
+        checkComparators();
         return trial.hints;
     }
 
+    private void checkViews() throws IOException {
+        if (written.objects().values().stream().noneMatch(CollectionViewDetector::hasViewClass)) {
+            return;
+        }
+        CollectionViewDetector views =
+                new CollectionViewDetector(written.objects().values());
+        for (Map.Entry<String, Object> object : written.objects().entrySet()) {
+            String pointer = object.getKey();
+            if (views.isViewOfState(object.getValue()) && !written.isInConstant(pointer, state.getClass())) {
+                throw refusal(
+                        pointer.split("/", 3)[1],
+                        pointer,
+                        "a view of another collection would become a copy: create the view where it is used");
+            }
+        }
+    }
+
+    /** Runs when all copies are known, because a comparator may refer to any object of the state. */
+    private void checkComparators() throws IOException {
+        for (SortedCopy sorted : sortedCopies) {
+            if (!ComparatorEquality.areEqual(
+                    CollectionKind.comparatorOf(sorted.original()),
+                    CollectionKind.comparatorOf(sorted.copy()),
+                    copies)) {
+                throw refusal(
+                        sorted.field(),
+                        sorted.pointer(),
+                        "a comparator can't be saved, and a restore would create a different one: make the elements"
+                                + " Comparable, or give each order its own field with an initializer");
+            }
+        }
+    }
+
     /** Reads field by field, because the state's class need not have a constructor that Jackson can call. */
-    private Map<String, @Nullable Object> readFields(JavaType type) throws IOException {
-        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    private Map<String, FieldCopy> readFields(JavaType type) throws IOException {
+        Map<String, FieldCopy> values = new LinkedHashMap<>();
         try (JsonParser in = json.createParser(written.json())) {
             DeserializationContext context = ((DefaultDeserializationContext) json.getDeserializationContext())
                     .createInstance(
@@ -82,13 +125,14 @@ final class JsonTrialRestore {
                     continue;
                 }
                 try {
+                    int start = (int) in.currentTokenLocation().getByteOffset();
                     Object copy = field.deserialize(in, context);
+                    int end = isArray ? start : (int) in.currentLocation().getByteOffset();
                     // A restore fails if the field can't hold the copy.
-                    values.put(
-                            field.getName(),
-                            field.getType().isPrimitive()
-                                    ? copy
-                                    : field.getType().getRawClass().cast(copy));
+                    Object value = field.getType().isPrimitive()
+                            ? copy
+                            : field.getType().getRawClass().cast(copy);
+                    values.put(field.getName(), new FieldCopy(value, start, end));
                 } catch (JsonMappingException e) {
                     throw refusal(field.getName(), ObjectIndex.pointer(in), e.getOriginalMessage());
                 } catch (RuntimeException e) {
@@ -99,22 +143,45 @@ final class JsonTrialRestore {
         return values;
     }
 
-    private void compare(String field, @Nullable Object value, @Nullable Object copy) throws IOException {
-        ObjectIndex before = ObjectIndex.write(json, Collections.singletonMap(field, value));
-        ObjectIndex after = ObjectIndex.write(json, Collections.singletonMap(field, copy));
-        for (Map.Entry<String, Object> original : before.objects().entrySet()) {
-            Object restored = after.objects().get(original.getKey());
-            String difference = restored == null ? null : difference(original.getKey(), original.getValue(), restored);
+    private void compare(String field, @Nullable Object value, FieldCopy copy) throws IOException {
+        ObjectIndex after = writeField(field, copy.value());
+        // A value that is written without its field's declared type and annotations may have another text.
+        boolean sameText = hasSourceText(after.json(), copy);
+        ObjectIndex before = sameText ? written : writeField(field, value);
+        for (Map.Entry<String, Object> restored : after.objects().entrySet()) {
+            // The empty pointer is the map around the field.
+            Object original =
+                    restored.getKey().isEmpty() ? null : before.objects().get(restored.getKey());
+            String difference = original == null || original instanceof Record
+                    ? null
+                    : difference(field, restored.getKey(), original, restored.getValue());
             if (difference != null) {
-                throw refusal(field, original.getKey(), difference);
+                throw refusal(field, restored.getKey(), difference);
             }
         }
-        if (!Arrays.equals(before.json(), after.json())) {
+        if (!sameText && !Arrays.equals(before.json(), after.json())) {
             throw refusal(field, "/" + field, "its content or order would change");
         }
     }
 
-    private @Nullable String difference(String pointer, Object original, Object copy) {
+    private ObjectIndex writeField(String field, @Nullable Object value) throws IOException {
+        return ObjectIndex.write(json, Collections.singletonMap(field, value), state.getClass());
+    }
+
+    /** Whether the value in a JSON object with one field is the very array or object that the copy was read from. */
+    private boolean hasSourceText(byte[] object, FieldCopy copy) throws IOException {
+        try (JsonParser in = json.createParser(object)) {
+            in.nextToken();
+            in.nextToken();
+            if (!in.nextToken().isStructStart() || copy.start() < 0 || copy.end() < copy.start()) {
+                return false;
+            }
+            int start = (int) in.currentTokenLocation().getByteOffset();
+            return Arrays.equals(object, start, object.length - 1, written.json(), copy.start(), copy.end());
+        }
+    }
+
+    private @Nullable String difference(String field, String pointer, Object original, Object copy) {
         if (ObjectTraits.hasIdentity(original)) {
             Object first = copies.putIfAbsent(original, copy);
             if (first != null && first != copy && !written.isInConstant(pointer, state.getClass())) {
@@ -124,10 +191,16 @@ final class JsonTrialRestore {
         Class<?> type = ObjectTraits.classOf(original.getClass());
         if (ObjectTraits.isCollection(original)) {
             CollectionKind kind = CollectionKind.of(original);
+            Object restored =
+                    kind.equals(CollectionKind.of(copy)) ? copy : trial.initialCollections.preserved(pointer, kind);
             // A read-only collection gets no new elements, so it only needs to keep its order.
-            if (kind.equals(CollectionKind.of(copy))
-                    || trial.initialCollections.preserves(pointer, kind)
-                    || ObjectTraits.isReadOnly(type)) {
+            if (restored == null && ObjectTraits.isReadOnly(type)) {
+                return null;
+            }
+            if (restored != null) {
+                if (kind.comparator() != null) {
+                    sortedCopies.add(new SortedCopy(field, pointer, original, restored));
+                }
                 return null;
             }
             if (kind.comparator() != null) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -17,18 +18,33 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A value's JSON, and the objects from which it was written.
  *
- * @param objects the collections, arrays and {@linkplain ObjectTraits#isTracked tracked} objects, by JSON pointer
+ * @param objects by JSON pointer: the collections, arrays, {@linkplain ObjectTraits#isTracked tracked} objects,
+ *     constant records, and numbers whose class is not declared
  */
 record ObjectIndex(byte[] json, Map<String, Object> objects) {
-    static ObjectIndex write(JsonMapper mapper, Object value) throws IOException {
-        Map<String, Object> objects = new LinkedHashMap<>();
+    /** Distinguishes an {@code AtomicReference} from its content, which has the same pointer. No pointer ends so. */
+    private static final String REFERENCE_SUFFIX = "~";
+
+    private record IndexBuilder(Map<String, Object> objects, Class<?> stateClass) {
+        void add(Object value, JsonGenerator out) {
+            if (value instanceof AtomicReference) {
+                objects.putIfAbsent(pointer(out) + REFERENCE_SUFFIX, value);
+            } else if (!(value instanceof Record) || ObjectTraits.isConstant(value, stateClass)) {
+                objects.putIfAbsent(pointer(out), value);
+            }
+        }
+    }
+
+    static ObjectIndex write(JsonMapper mapper, Object value, Class<?> stateClass) throws IOException {
+        IndexBuilder index = new IndexBuilder(new LinkedHashMap<>(), stateClass);
         return new ObjectIndex(
-                mapper.writer().withAttribute(ObjectIndex.class, objects).writeValueAsBytes(value), objects);
+                mapper.writer().withAttribute(ObjectIndex.class, index).writeValueAsBytes(value), index.objects());
     }
 
     /**
@@ -87,9 +103,11 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
     static final class IndexingSerializer extends JsonSerializer<Object>
             implements ContextualSerializer, ResolvableSerializer {
         private final JsonSerializer<Object> serializer;
+        private final boolean writesNumbers;
 
         @SuppressWarnings("unchecked") // the serializer only receives values of the type that Jackson selected it for
-        IndexingSerializer(JsonSerializer<?> serializer) {
+        IndexingSerializer(JsonSerializer<?> serializer, boolean writesNumbers) {
+            this.writesNumbers = writesNumbers;
             this.serializer = (JsonSerializer<Object>) serializer;
         }
 
@@ -106,10 +124,9 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             serializer.serializeWithType(value, out, provider, type);
         }
 
-        @SuppressWarnings("unchecked") // only ObjectIndex.write sets this attribute
         private static void add(Object value, JsonGenerator out, SerializerProvider provider) {
-            if (provider.getAttribute(ObjectIndex.class) instanceof Map<?, ?> objects) {
-                ((Map<String, Object>) objects).putIfAbsent(pointer(out), value);
+            if (provider.getAttribute(ObjectIndex.class) instanceof IndexBuilder index) {
+                index.add(value, out);
             }
         }
 
@@ -123,7 +140,15 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
         @Override
         public JsonSerializer<?> createContextual(SerializerProvider provider, @Nullable BeanProperty property)
                 throws JsonMappingException {
-            return new IndexingSerializer(provider.handleSecondaryContextualization(serializer, property));
+            JsonSerializer<?> contextual = provider.handleSecondaryContextualization(serializer, property);
+            return writesNumbers && (property == null || !holdsAnyNumber(property.getType()))
+                    ? contextual
+                    : new IndexingSerializer(contextual, writesNumbers);
+        }
+
+        private static boolean holdsAnyNumber(JavaType declared) {
+            return declared.isTypeOrSuperTypeOf(Number.class)
+                    || (declared.getContentType() != null && holdsAnyNumber(declared.getContentType()));
         }
 
         @Override

@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
@@ -14,13 +15,21 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which properties of an object a command could observe, so that a restore must keep them. */
 final class ObjectTraits {
-    private static final List<Class<?>> MUTABLE_SCALARS =
-            List.of(AtomicBoolean.class, AtomicInteger.class, AtomicLong.class, StringBuilder.class, Date.class);
+    private static final List<Class<?>> MUTABLE_SCALARS = List.of(
+            AtomicBoolean.class,
+            AtomicInteger.class,
+            AtomicLong.class,
+            AtomicReference.class,
+            StringBuilder.class,
+            StringBuffer.class,
+            Calendar.class,
+            Date.class);
 
     /** No interface marks a read-only collection, but the JDK and the common libraries name them alike. */
     private static final Pattern READ_ONLY = Pattern.compile("Immutable|Unmodifiable|Collections\\$(Empty|Singleton)");
@@ -31,7 +40,7 @@ final class ObjectTraits {
             if (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type)) {
                 return !isReadOnly(type);
             }
-            return isFromJdk(type) || !isValueClass(type);
+            return isTracked(type) && (isFromJdk(type) || !isValueClass(type));
         }
     };
 
@@ -59,7 +68,7 @@ final class ObjectTraits {
     static boolean isTracked(Class<?> type) {
         return isFromJdk(type)
                 ? MUTABLE_SCALARS.stream().anyMatch(scalar -> scalar.isAssignableFrom(type))
-                : !Enum.class.isAssignableFrom(type);
+                : !Enum.class.isAssignableFrom(type) && !type.isRecord();
     }
 
     /**

@@ -39,6 +39,11 @@ final class RestoreContext {
         return originals != null;
     }
 
+    /** Whether objects are looked up by their pointers, which a restore without hints need not build. */
+    boolean needsPointers() {
+        return isTrial() || !hints.isEmpty();
+    }
+
     /** Returns the object that was written at a place; null unless this is a trial. */
     @Nullable
     Object original(String pointer) {
@@ -66,7 +71,7 @@ final class RestoreContext {
     }
 
     void remember(String pointer, Object value) {
-        if (isTrial() || !hints.isEmpty()) {
+        if (needsPointers()) {
             restored.put(pointer, value);
         }
     }

@@ -69,7 +69,7 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         if (!atStart || !(context.getAttribute(RestoreContext.class) instanceof RestoreContext restore)) {
             return types == null ? reader().deserialize(in, context) : reader().deserializeWithType(in, context, types);
         }
-        String pointer = ObjectIndex.pointer(in);
+        String pointer = restore.needsPointers() ? ObjectIndex.pointer(in) : "";
         Object value = restore.alias(pointer);
         if (value != null) {
             in.skipChildren();
@@ -91,10 +91,7 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
     private @Nullable Object readObject(
             JsonParser in, DeserializationContext context, RestoreContext restore, String pointer) throws IOException {
         Object original = restore.original(pointer);
-        // A class with a creator chooses its subclasses itself.
-        if (original != null
-                && _delegatee instanceof BeanDeserializer bean
-                && bean.getValueInstantiator().canCreateUsingDefault()) {
+        if (original != null && needsClassHint(original)) {
             Class<?> actual = ObjectTraits.classOf(original.getClass());
             if (isSubclass(actual)) {
                 restore.hints.put(pointer, RestoreHint.of(actual));
@@ -107,6 +104,16 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         JavaType subtype = context.constructSpecializedType(type, loadSubclass(in, name));
         JsonDeserializer<?> reader = context.findContextualValueDeserializer(subtype, property);
         return (reader instanceof RestoreHintDeserializer hinted ? hinted.reader() : reader).deserialize(in, context);
+    }
+
+    private boolean needsClassHint(Object original) {
+        if (type.hasRawClass(Number.class)) {
+            // Jackson reads these two classes back by itself.
+            return !(original instanceof Integer || original instanceof Double);
+        }
+        // A class with a creator chooses its subclasses itself.
+        return _delegatee instanceof BeanDeserializer bean
+                && bean.getValueInstantiator().canCreateUsingDefault();
     }
 
     private boolean isSubclass(Class<?> other) {

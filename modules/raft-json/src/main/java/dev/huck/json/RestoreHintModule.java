@@ -30,25 +30,33 @@ final class RestoreHintModule extends SimpleModule {
         @Override
         public JsonSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription bean, JsonSerializer<?> writer) {
-            return ObjectTraits.isTracked(bean.getBeanClass()) ? new IndexingSerializer(writer) : writer;
+            // Jackson describes Long as long.
+            Class<?> type = bean.getBeanClass() == long.class ? Long.class : bean.getBeanClass();
+            return ObjectTraits.isTracked(type) || type.isRecord() || Number.class.isAssignableFrom(type)
+                    ? new IndexingSerializer(writer, isImmutableNumber(type))
+                    : writer;
+        }
+
+        private static boolean isImmutableNumber(Class<?> type) {
+            return Number.class.isAssignableFrom(type) && !ObjectTraits.isTracked(type);
         }
 
         @Override
         public JsonSerializer<?> modifyArraySerializer(
                 SerializationConfig config, ArrayType type, BeanDescription bean, JsonSerializer<?> writer) {
-            return new IndexingSerializer(writer);
+            return new IndexingSerializer(writer, false);
         }
 
         @Override
         public JsonSerializer<?> modifyCollectionSerializer(
                 SerializationConfig config, CollectionType type, BeanDescription bean, JsonSerializer<?> writer) {
-            return new IndexingSerializer(writer);
+            return new IndexingSerializer(writer, false);
         }
 
         @Override
         public JsonSerializer<?> modifyMapSerializer(
                 SerializationConfig config, MapType type, BeanDescription bean, JsonSerializer<?> writer) {
-            return new IndexingSerializer(writer);
+            return new IndexingSerializer(writer, false);
         }
     }
 
@@ -58,7 +66,7 @@ final class RestoreHintModule extends SimpleModule {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
-            return ObjectTraits.isTracked(bean.getBeanClass())
+            return ObjectTraits.isTracked(bean.getBeanClass()) || bean.getBeanClass() == Number.class
                     ? new RestoreHintDeserializer(reader, bean.getType(), null)
                     : reader;
         }

@@ -19,12 +19,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -40,6 +42,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -237,6 +240,145 @@ class JsonRestoreTest {
         change.accept(initial);
         assertExplains(
                 assertThrows(HuckException.StartFailed.class, () -> machine(initial)), "Office.trees", "comparator");
+    }
+
+    static final class ByPriority implements Comparator<Job> {
+        private final boolean descending;
+
+        ByPriority(boolean descending) {
+            this.descending = descending;
+        }
+
+        @Override
+        public int compare(Job a, Job b) {
+            return Integer.compare(a.priority(), b.priority()) * (descending ? -1 : 1);
+        }
+    }
+
+    static final class Side {
+        final Map<String, Integer> ranks = new TreeMap<>();
+        final Queue<Job> ranked = new PriorityQueue<>(Comparator.comparing(job -> rank(job)));
+        final Queue<Job> chained = new PriorityQueue<>(
+                Comparator.nullsLast(Comparator.comparing(Job::name).reversed().thenComparingInt(Job::priority)));
+        final Queue<Job> byClass;
+        final Queue<Job> byKey;
+
+        Side() {
+            this(false, byName());
+        }
+
+        Side(boolean descending, Comparator<? super Job> order) {
+            byClass = new PriorityQueue<>(new ByPriority(descending));
+            byKey = new PriorityQueue<>(order);
+        }
+
+        private int rank(Job job) {
+            return ranks.getOrDefault(job.name(), 0);
+        }
+    }
+
+    static final class Book {
+        final List<Side> sides = new ArrayList<>();
+        Queue<Job> jobs = new PriorityQueue<>(new ByPriority(false));
+    }
+
+    @Test
+    void comparatorThatTheConstructorCreatesAgainIsKept() throws IOException {
+        Book book = restored(Book::new, state -> {
+            state.sides.add(new Side());
+            state.sides.get(0).ranks.put("a", 1);
+            state.jobs = new PriorityQueue<>(new ByPriority(false));
+        });
+        Side side = book.sides.get(0);
+        for (Queue<Job> queue : List.of(side.ranked, side.chained, side.byClass, book.jobs)) {
+            queue.addAll(List.of(new Job("a", 2), new Job("b", 1)));
+            assertEquals("b", queue.remove().name());
+        }
+    }
+
+    @Test
+    void differentComparatorOfTheSameClassIsRefused() {
+        for (Side side : List.of(new Side(true, byName()), new Side(false, Comparator.comparing(Job::priority)))) {
+            assertSnapshotRefused(new Book(), book -> book.sides.add(side), "Book.sides", "a different one");
+        }
+        assertSnapshotRefused(
+                new Book(), book -> book.jobs = new PriorityQueue<>(new ByPriority(true)), "Book.jobs", "comparator");
+    }
+
+    private static Comparator<Job> byName() {
+        return Comparator.comparing(Job::name);
+    }
+
+    static final class Shelf {
+        final List<AtomicReference<Account>> references = new ArrayList<>();
+        final List<StringBuffer> texts = new ArrayList<>();
+        final List<Number> numbers = new ArrayList<>();
+        final Map<String, Integer> counts = new TreeMap<>();
+        final List<Map<String, Integer>> maps = new ArrayList<>();
+        Collection<String> names = new ArrayList<>();
+        Number total = 0;
+    }
+
+    @Test
+    @SuppressWarnings("JdkObsolete") // StringBuffer is what is tested
+    void sharedStringBufferAndSharedContentOfReferencesStayOneObject() throws IOException {
+        Shelf shelf = restored(Shelf::new, state -> {
+            state.texts.addAll(Collections.nCopies(2, new StringBuffer("a")));
+            Account account = new SavingsAccount();
+            state.references.addAll(List.of(new AtomicReference<>(account), new AtomicReference<>(account)));
+        });
+        assertSame(shelf.texts.get(0), shelf.texts.get(1));
+        assertSame(shelf.references.get(0).get(), shelf.references.get(1).get());
+    }
+
+    @Test
+    void sharedAtomicReferenceIsRefused() {
+        for (AtomicReference<Account> shared :
+                List.of(new AtomicReference<Account>(), new AtomicReference<>(new Account()))) {
+            assertSnapshotRefused(
+                    new Shelf(),
+                    shelf -> shelf.references.addAll(List.of(shared, shared)),
+                    "Shelf.references",
+                    "two places");
+        }
+    }
+
+    @Test
+    void numberKeepsItsClass() throws IOException {
+        List<Number> numbers = List.of(1, 1L, 1L, (short) 1, 0.1f, 0.1, new BigDecimal("1.10"));
+        Shelf shelf = restored(Shelf::new, state -> {
+            state.numbers.addAll(numbers);
+            state.total = 5L;
+        });
+        assertEquals(numbers, shelf.numbers);
+        assertEquals(5L, shelf.total);
+    }
+
+    @Test
+    void viewIsRefusedOnlyIfTheStateHoldsItsCollection() throws IOException {
+        assertSnapshotRefused(new Shelf(), shelf -> shelf.names = shelf.counts.keySet(), "Shelf.names", "a view");
+        assertSnapshotRefused(
+                new Shelf(),
+                shelf -> shelf.names = Collections.unmodifiableSet(shelf.counts.keySet()),
+                "Shelf.names",
+                "a view");
+        assertSnapshotRefused(
+                new Shelf(),
+                shelf -> shelf.maps.add(Collections.unmodifiableMap(shelf.counts)),
+                "Shelf.maps",
+                "a view");
+        Map<String, Integer> outside = Collections.unmodifiableMap(new TreeMap<>(Map.of("a", 1)));
+        assertEquals(List.of(outside), restored(Shelf::new, state -> state.maps.add(outside)).maps);
+    }
+
+    @Test
+    void snapshotLeavesAnAccessOrderedMapInItsOrder() throws IOException {
+        Map<String, Integer> recent = new LinkedHashMap<>(4, 1, true);
+        List.of("c", "a", "b").forEach(key -> recent.put(key, 0));
+        Map<String, Integer> copy =
+                restored(Shelf::new, state -> state.maps.add(recent)).maps.get(0);
+        copy.put("c", 0);
+        assertEquals("{c=0, a=0, b=0} {a=0, b=0, c=0}", recent + " " + copy);
     }
 
     static final class Scheduler {

@@ -1,0 +1,53 @@
+package dev.huck.json;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Recognises the JDK's views of a state's collections, which a restore would turn into copies. */
+final class CollectionViewDetector {
+    private static final Pattern VIEW_NAME = Pattern.compile(
+            "^java\\..*(KeySet|Values|EntrySet|SubMap|Collections\\$(Unmodifiable|Synchronized|Checked))");
+
+    private static final ClassValue<Boolean> IS_VIEW_CLASS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return VIEW_NAME.matcher(type.getName()).find();
+        }
+    };
+
+    private final Set<Object> mutable = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> mapViews = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** Takes all objects of a state. */
+    CollectionViewDetector(Collection<Object> objects) {
+        for (Object object : objects) {
+            if (ObjectTraits.isCollection(object) && ObjectTraits.hasIdentity(object)) {
+                mutable.add(object);
+                // The JDK's maps create each of these views once.
+                if (object instanceof Map<?, ?> map) {
+                    Collections.addAll(mapViews, map.keySet(), map.values(), map.entrySet());
+                }
+            }
+        }
+    }
+
+    static boolean hasViewClass(Object object) {
+        return IS_VIEW_CLASS.get(object.getClass());
+    }
+
+    /** A view of a collection that the state does not hold is harmless, because no command can change the latter. */
+    boolean isViewOfState(Object object) {
+        if (mapViews.contains(object)) {
+            return true;
+        }
+        SerialForm form = hasViewClass(object) ? SerialForm.of(object) : null;
+        return form != null
+                && form.references().stream()
+                        .filter(backing -> backing != object)
+                        .anyMatch(backing -> mutable.contains(backing) || isViewOfState(backing));
+    }
+}
