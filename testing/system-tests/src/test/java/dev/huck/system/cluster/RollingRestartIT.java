@@ -1,6 +1,7 @@
 package dev.huck.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
@@ -102,16 +103,16 @@ class RollingRestartIT {
                 .dropWhile(line -> !line.startsWith("kill $PID"))
                 .limit(3)
                 .toList();
+        long appliedBefore = appliedIndex(cluster.awaitLeader());
         shell(lines.get(0), node);
         assertEquals(0, node.awaitExit(), node.stderr());
         node.start();
-        long goal = applied(lines.get(2), cluster.awaitLeader());
-        ClusterProcesses.await("the leader's applied_index", () -> applied(lines.get(2), node) >= goal ? node : null);
+        ClusterProcesses.await("readiness", () -> shell(lines.get(2), node).equals("OK\n") ? node : null);
+        assertTrue(appliedIndex(node) >= appliedBefore, "the node is ready before it has caught up");
     }
 
-    private static long applied(String line, NodeProcess node) throws Exception {
-        List<String> printed = shell(line, node).lines().toList();
-        return Long.parseLong(printed.get(printed.indexOf("applied_index") + 1));
+    private static long appliedIndex(NodeProcess node) throws Exception {
+        return Long.parseLong(node.stats().get("applied_index"));
     }
 
     private static String shell(String line, NodeProcess node) throws Exception {
