@@ -13,6 +13,7 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiSemanticVersionLevel;
+import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -113,6 +114,8 @@ class ApiCompatibilityIT {
                         new JApiCmpArchive(api.jar().toFile(), "released"),
                         new JApiCmpArchive(api.currentJar().toFile(), "current"));
 
+        // Without this filter, a change to a private member makes its class count as incompatible.
+        new OutputFilter(Options.newDefault()).filter(classes);
         assertFalse(classes.isEmpty(), "no class was compared");
         List<JApiClass> broken = classes.stream()
                 .filter(type ->
