@@ -23,8 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
-    private static final JsonTypeInfo.Value BY_NAME = JsonTypeInfo.Value.construct(
-            JsonTypeInfo.Id.NAME, JsonTypeInfo.As.PROPERTY, "@type", null, false, null, null);
+    private static final JsonTypeInfo.Value BY_NAME =
+            JsonTypeInfo.Value.from(ByName.class.getAnnotation(JsonTypeInfo.class));
+
+    /** Holds the settings, because {@code Value.construct} differs between the Jackson versions that applications use. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@type")
+    private interface ByName {}
 
     static boolean handles(Class<?> type) {
         return type.isSealed()
