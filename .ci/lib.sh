@@ -16,6 +16,7 @@ finish() {
   if ((status == 0)); then say 'passed'; else say 'FAILED'; fi
 }
 trap finish EXIT
+trap 'exit 1' INT TERM HUP
 
 # debian PACKAGE…: installs the missing packages. A test reports itself as skipped if a package that it needs is absent.
 debian() {
@@ -103,6 +104,8 @@ install_common() {
 # by chance.
 maven() {
   rm -f target/skipped.txt
+  # Failsafe adds to the summary of an earlier run, so one failure would fail all later runs.
+  find . -name node_modules -prune -o -name failsafe-summary.xml -exec rm {} +
   mvn -B -ntp -Dhuck.log.seed=101 "$@" || return
   [[ ! -f target/skipped.txt ]] || cat target/skipped.txt >>"$skips"
 }
