@@ -80,7 +80,7 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         } else if (type.isCollectionLikeType() || type.isMapLikeType()) {
             value = readCollection(in, context, restore, pointer);
         } else {
-            value = readObject(in, context, restore, pointer);
+            value = readHintedObject(in, context, restore, pointer);
         }
         if (value != null) {
             restore.remember(pointer, value);
@@ -88,7 +88,7 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         return value;
     }
 
-    private @Nullable Object readObject(
+    private @Nullable Object readHintedObject(
             JsonParser in, DeserializationContext context, RestoreContext restore, String pointer) throws IOException {
         Object original = restore.original(pointer);
         if (original != null && needsClassHint(original)) {
