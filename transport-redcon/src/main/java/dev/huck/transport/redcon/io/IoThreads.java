@@ -71,9 +71,12 @@ public record IoThreads(
     private static final class Netty41 {
         @SuppressWarnings("deprecation") // deprecated in 4.2
         static EventLoopGroup group(boolean epoll, int count) {
-            return epoll
-                    ? new EpollEventLoopGroup(count, threadFactory())
-                    : new NioEventLoopGroup(count, threadFactory());
+            // For a conditional expression, javac 25 writes the common superclass, which only Netty 4.2 has, into the
+            // class file.
+            if (epoll) {
+                return new EpollEventLoopGroup(count, threadFactory());
+            }
+            return new NioEventLoopGroup(count, threadFactory());
         }
     }
 
