@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that a script has exactly the permissions of its caller, who is connected to a follower. */
+/** Tests that a script has exactly the permissions of its caller, on a connection to a follower. */
 class ScriptAclTest {
     private static final String CANT = "ERR The user executing the script can't ";
     private static final ErrorReply NO_COMMAND = new ErrorReply(CANT + "run this command or subcommand");

@@ -337,7 +337,7 @@ final class HuckClientCommandQueue {
     }
 
     /**
-     * Makes the node cancel a command that waits beyond its deadline, because the command would otherwise take an
+     * Makes the node cancel a blocking command after its deadline, because the command would otherwise take an
      * element that nobody receives. The request stays open, as its reply may be on its way.
      */
     private void cancel(long now) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests {@code HuckClient} with commands that wait at the node. */
+/** Tests {@code HuckClient} with blocking commands. */
 @Tag("ci")
 class BlockingCommandsTest {
     private static final Duration SHORT = Duration.ofMillis(300);

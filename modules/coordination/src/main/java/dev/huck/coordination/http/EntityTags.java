@@ -20,7 +20,7 @@ record EntityTags(boolean isAny, List<Long> strong, List<Long> weak) {
     /**
      * Parses a header's value.
      *
-     * @throws IllegalArgumentException if the value is no list of entity tags, with a message for the client
+     * @throws IllegalArgumentException if the value is not a list of entity tags; the message is for the client
      */
     static EntityTags parse(String header) {
         if (header.strip().equals("*")) {
