@@ -231,8 +231,8 @@ public final class CloneMachine implements Machine {
         return new VersionRange(
                 1,
                 ScriptEngineLoader.isAvailable()
-                        ? CommandVersionGate.SCRIPTS_VERSION
-                        : CommandVersionGate.CURRENT_VERSION);
+                        ? CommandVersionGate.REDIS_7_4_VERSION
+                        : CommandVersionGate.REDIS_7_0_VERSION);
     }
 
     @Override

@@ -184,7 +184,7 @@ class ScriptCommandsTest {
 
     @Test
     void scriptsAreRefusedUnlessAllNodesCanRunThem() {
-        node.version(CommandVersionGate.CURRENT_VERSION);
+        node.version(CommandVersionGate.REDIS_7_0_VERSION);
         String refusal = "ERR not done: some nodes of this cluster can't run scripts; their logs say why";
         assertEquals(new Result.Error(refusal), node.send("EVAL", "return 1", 0));
         assertEquals(0, node.log().size());

@@ -56,7 +56,7 @@ final class SynchronousTestNode implements TestCommandSender {
     private @Nullable Supplier<List<Command>> pushBack;
     private @Nullable Command deliveryAck;
     private long written;
-    private int version = CommandVersionGate.SCRIPTS_VERSION;
+    private int version = CommandVersionGate.REDIS_7_4_VERSION;
     private boolean hasJustStarted;
     /** The bytes that the last command saved with {@code keep}. */
     private byte[] note = {};

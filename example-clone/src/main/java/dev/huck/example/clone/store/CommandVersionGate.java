@@ -6,6 +6,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.util.Set;
@@ -20,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  * the first release, because nodes compare their results.
  */
 public final class CommandVersionGate {
-    /** The command version that enables all commands except scripts. The first release has version 1. */
-    public static final int CURRENT_VERSION = 2;
+    /** The command version that enables the commands of Redis 7.0 except scripts. The first release has version 1. */
+    public static final int REDIS_7_0_VERSION = 2;
     /** The command version that enables scripts. A node without a script engine does not support this version. */
     public static final int SCRIPTS_VERSION = 3;
+    /**
+     * The command version that enables the commands of Redis 7.4 and later ({@link Redis74Syntax}), and their behaviour
+     * where it differs from Redis 7.0. It includes scripts.
+     */
+    public static final int REDIS_7_4_VERSION = 4;
     /** The write commands of the first release, in which {@code SET} had no options. */
     private static final Set<String> VERSION_1_WRITES = Set.of(
             "append",
@@ -40,21 +46,50 @@ public final class CommandVersionGate {
             "set",
             "setnx");
 
-    private volatile boolean isUpgraded;
+    /** The highest command version that this node has applied a write with. */
+    private volatile int appliedVersion;
+
+    /**
+     * Whether a command must behave as it did before {@link #REDIS_7_4_VERSION}, because it is part of a log entry of an
+     * earlier version. A read outside the log never has to.
+     */
+    public static boolean isBeforeRedis74(ReadContext context) {
+        return context instanceof WriteContext write && write.version() < REDIS_7_4_VERSION;
+    }
+
+    /** Fails a command within a log entry if the entry's command version lacks the command or one of its options. */
+    public static void requireKnownSyntax(WriteContext context, Command command) {
+        CommandException error = isBeforeRedis74(context) ? Redis74Syntax.earlierError(command) : null;
+        if (error != null) {
+            throw error;
+        }
+    }
+
+    /** Refuses a command that is about to be proposed, if a member is known to lack the command or one of its options. */
+    public static void checkSyntaxBeforeProposal(Caller caller, Command command) {
+        int inUse = caller.version();
+        if (inUse != 0 && inUse < REDIS_7_4_VERSION && Redis74Syntax.earlierError(command) != null) {
+            throw oldMembersError();
+        }
+    }
 
     /** Dispatches a command from a table, both when the command is routed and when it is applied. */
     public void dispatch(CommandTable commands, Applier applier, Command command) {
-        CommandSpec spec = isUpgraded ? null : specOfNewWrite(commands, command);
+        CommandSpec spec = appliedVersion == REDIS_7_4_VERSION ? null : specOfNewWrite(commands, command);
         if (spec == null) {
             commands.dispatch(applier, command);
             return;
         }
-        spec.accept(command);
+        if (applier.caller() != Caller.NONE || Redis74Syntax.earlierError(command) == null) {
+            spec.accept(command);
+        }
         rejectIfOldMembers(applier.caller());
+        checkSyntaxBeforeProposal(applier.caller(), command);
         WriteHandler handler = (context, same, reply) -> {
             if (!isUpgraded(context)) {
                 throw same.name().equals("set") ? CommandException.syntax() : CommandException.unknown(same);
             }
+            requireKnownSyntax(context, same);
             commands.run(context, same, reply);
         };
         if (spec.flags().contains("blocking")) {
@@ -67,7 +102,7 @@ public final class CommandVersionGate {
     /** Refuses a command that the first release lacks, if a member is known to run that release. */
     public void rejectIfOldMembers(Caller caller) {
         int inUse = caller.version();
-        if (inUse != 0 && inUse < CURRENT_VERSION) {
+        if (inUse != 0 && inUse < REDIS_7_0_VERSION) {
             throw oldMembersError();
         }
     }
@@ -109,14 +144,12 @@ public final class CommandVersionGate {
         }
     }
 
-    /** Whether every member supports {@link #CURRENT_VERSION}. */
+    /** Whether every member supports {@link #REDIS_7_0_VERSION}. */
     public boolean isUpgraded(WriteContext context) {
-        if (context.version() >= CURRENT_VERSION) {
-            if (!isUpgraded) {
-                isUpgraded = true;
-            }
-            return true;
+        int inUse = context.version();
+        if (inUse > appliedVersion) {
+            appliedVersion = inUse;
         }
-        return false;
+        return inUse >= REDIS_7_0_VERSION;
     }
 }

@@ -2,6 +2,8 @@ package dev.huck.example.clone.command.script;
 
 import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -129,10 +131,11 @@ final class ScriptInvocation implements ScriptEngine.Run {
         }
         CommandTable table = common.contains(command.name()) ? common : commands;
         CommandSpec spec = table.spec(command);
-        if (spec == null) {
+        boolean isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
+        if (spec == null || (isBeforeRedis74 && Redis74Syntax.isNewCommand(command))) {
             throw new CommandException("ERR Unknown Redis command called from script");
         }
-        if (!spec.arity().accepts(command.count())) {
+        if (!spec.arity().accepts(command.count()) || (isBeforeRedis74 && Redis74Syntax.hasNewArity(command))) {
             throw new CommandException("ERR Wrong number of args calling Redis command from script");
         }
         if (spec.flags().contains("noscript") || spec.flags().contains("internal")) {
@@ -144,6 +147,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         }
         StreamReadOptions.checkInScript(command);
         checkMemory(spec, command);
+        CommandVersionGate.requireKnownSyntax(context, command);
         table.run(context, command, reply);
     }
 

@@ -7,6 +7,7 @@ import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.command.transaction.ClientTransaction.WatchedKeys;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.raft.api.Applier;
@@ -189,6 +190,7 @@ public final class TransactionCommands {
             if (!spec.arity().accepts(command.count())) {
                 spec.accept(command); // This call throws the error for a wrong number of arguments.
             }
+            CommandVersionGate.checkSyntaxBeforeProposal(caller, command);
         } catch (CommandException e) {
             transaction.fail(caller);
             throw e;
@@ -341,6 +343,7 @@ public final class TransactionCommands {
             return;
         }
         try {
+            CommandVersionGate.requireKnownSyntax(context, part);
             commands.run(context, part, reply);
         } catch (CommandException e) {
             // Commands validate before they reply, so the failed command has not written a partial reply.
