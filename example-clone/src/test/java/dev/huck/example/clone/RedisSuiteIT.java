@@ -19,7 +19,7 @@ class RedisSuiteIT {
         RequiredPrograms.require("tclsh");
         String port = Integer.toString(Ports.free());
         // Other tests keep the CPUs busy, so a unit may take several times as long as it takes alone.
-        try (LauncherProcess suite = new LauncherProcess("redis-suite", "--port", port, "--patience", "600")) {
+        try (LauncherProcess suite = new LauncherProcess("redis-suite", "--port", port, "--timeout", "600")) {
             String printed = suite.readUntil("| all |");
             int skipped = printed.indexOf("SKIPPED: ");
             if (skipped >= 0) {
