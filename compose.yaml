@@ -9,7 +9,7 @@
 x-node: &node
   build: .
   # All three nodes use the same command, because the name huck resolves to all their addresses.
-  command: [--join, "huck:7481", --expect, "3", --insecure]
+  command: [--join, "huck:7481", --expect, "3", --standalone, --insecure]
   restart: unless-stopped
   stop_grace_period: 30s
   networks:

@@ -39,7 +39,7 @@ spec:
       containers:
         - name: huck
           image: huck-coordinator
-          args: [--join, "huck:7481", --expect, "3", --readmit]
+          args: [--join, "huck:7481", --expect, "3", --readmit, --standalone]
           env:
             - {name: HUCK_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: HUCK_ADVERTISE, value: "$(HUCK_ID).huck:7481"}

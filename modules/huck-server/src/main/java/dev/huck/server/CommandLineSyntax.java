@@ -104,7 +104,7 @@ final class CommandLineSyntax {
         for (CustomOption own : server.options) {
             options.add(new OptionDefinition("", own.name(), own.label(), own.help()));
         }
-        for (Setting setting : Setting.values()) {
+        for (Setting setting : server.settings()) {
             options.add(new OptionDefinition(setting.letter(), setting.longName(), setting.label(), setting.help()));
         }
         for (FlagAlias alias : FlagAlias.ALL) {

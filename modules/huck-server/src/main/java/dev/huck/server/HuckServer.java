@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Turns a state machine into a server program, with command-line options, environment variables, a configuration file,
@@ -152,7 +153,8 @@ public final class HuckServer {
      * @return this
      */
     public HuckServer option(String option, String label, String help, Consumer<String> value) {
-        boolean taken = Setting.named(option) != null
+        // --standalone is newer than this method, so a program may already have an option with that name.
+        boolean taken = (Setting.named(option) != null && Setting.named(option) != Setting.STANDALONE)
                 || FlagAlias.isAlias(option)
                 || RESERVED.contains(option)
                 || options.stream().anyMatch(own -> own.name().equals(option));
@@ -162,6 +164,13 @@ public final class HuckServer {
         }
         options.add(new CustomOption(option, label, help, value));
         return this;
+    }
+
+    /** Returns Huck's settings, except those whose name a custom option has. */
+    List<Setting> settings() {
+        return Stream.of(Setting.values())
+                .filter(setting -> options.stream().noneMatch(own -> own.name().equals(setting.longName())))
+                .toList();
     }
 
     /**

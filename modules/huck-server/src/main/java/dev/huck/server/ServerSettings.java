@@ -152,6 +152,9 @@ final class ServerSettings {
         ifSet(Setting.COMPRESSION, value -> options.compression(value.asBoolean()));
         ifSet(Setting.FOLLOWER_READS, value -> options.followerReads(value.asBoolean()));
         errors.collect(() -> redirect(options));
+        if (server.settings().contains(Setting.STANDALONE)) {
+            ifSet(Setting.STANDALONE, value -> options.standalone(value.asBoolean()));
+        }
         ifSet(Setting.CHECK_INVARIANTS, value -> options.checkInvariants(value.asBoolean()));
         ifSet(Setting.INSECURE, value -> options.insecure(value.asBoolean()));
         applyDurations(options);

@@ -46,6 +46,7 @@ enum Setting {
             "how followers and learners handle commands for the leader: forward them, or answer"
                     + " with a redirect of the kind moved, try or sentinel (default: forward)"),
     FORWARD("", "the same as --redirect forward; --forward=false is the same as --redirect try"),
+    STANDALONE("", "look like a single Redis master to clients, on every node; refuse CLUSTER and SENTINEL"),
     LEADER_PATIENCE("time", "how long commands wait for a leader before they are refused (default: 3s)"),
     AUTH("password", "password of the user 'default'; prefer HUCK_AUTH or --auth-file"),
     AUTH_FILE("file", "file that contains the password of the user 'default'"),

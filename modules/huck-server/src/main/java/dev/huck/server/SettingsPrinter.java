@@ -50,7 +50,7 @@ final class SettingsPrinter {
         text.setLength(0);
         text.append("# The settings of ").append(server.name).append(", and where each was set.\n");
         server.options.forEach(own -> printSetting(own.name(), arguments.given(own.name()), null));
-        for (Setting setting : Setting.values()) {
+        for (Setting setting : server.settings()) {
             if (!COMBINED.contains(setting) && isEffective(setting)) {
                 print(setting);
             }

@@ -190,6 +190,18 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void customOptionNamedStandaloneReplacesHucksOption() {
+        String[] line = {"--standalone"};
+        assertTrue(new ServerSettings(SERVER, line, Map.of()).options(List::of).standalone());
+        StringBuilder received = new StringBuilder();
+        HuckServer older = HuckServer.of("test", EmptyMachine::new).option("standalone", "", "own", received::append);
+        ServerSettings settings = new ServerSettings(older, line, Map.of());
+        settings.applyCustomOptions();
+        assertEquals("true", received.toString());
+        assertEquals(false, settings.options(List::of).standalone());
+    }
+
+    @Test
     void joinMayAppearOnSeveralLines() throws IOException {
         assertEquals(Optional.of("a:1,b:2"), options("join a:1\njoin b:2\n").join());
     }
@@ -209,6 +221,7 @@ class ConfigurationFileTest {
                 "port 1|dir \"a b| my test.conf:2: dir: put the whole value between two straight quotes",
                 "port 1|dir \u201ca b\u201d| my test.conf:2: dir: put the whole value between two straight quotes",
                 "port 1|auth a #b| my test.conf:2: auth: put the value in quotes",
+                "standalone|redirect moved| my test.conf:1: standalone must be off unless redirect is forward",
                 "port x|heartbeat y| my test.conf:2: heartbeat 'y': a time such as",
                 "election-timeout-min 2s|election-timeout-max 1s| my test.conf:2: election-timeout-max must be longer"
                         + " than",

@@ -225,6 +225,16 @@ public final class Options {
     }
 
     /**
+     * Whether this node presents itself to clients as a single Redis master, also while it is a follower, and refuses
+     * the commands of Redis Cluster and Sentinel. Requires {@link Redirect#FORWARD}.
+     *
+     * @return default false
+     */
+    public boolean standalone() {
+        return values.standalone;
+    }
+
+    /**
      * How long commands wait for a leader before they are refused.
      *
      * @return the timeout; zero refuses the commands at once; default 3 s
@@ -524,6 +534,7 @@ public final class Options {
         private boolean followerReads;
         private boolean compression;
         private Redirect redirect = Redirect.FORWARD;
+        private boolean standalone;
         private Duration leaderPatience = Duration.ofSeconds(3);
         private @Nullable String password;
         private @Nullable String peerSecret;
@@ -584,6 +595,7 @@ public final class Options {
             this.followerReads = other.followerReads;
             this.compression = other.compression;
             this.redirect = other.redirect;
+            this.standalone = other.standalone;
             this.leaderPatience = other.leaderPatience;
             this.password = other.password;
             this.peerSecret = other.peerSecret;
@@ -771,6 +783,12 @@ public final class Options {
         /** Sets {@link Options#redirect}. */
         public Builder redirect(Redirect value) {
             this.redirect = value;
+            return this;
+        }
+
+        /** Sets {@link Options#standalone}. */
+        public Builder standalone(boolean value) {
+            this.standalone = value;
             return this;
         }
 
@@ -1029,6 +1047,9 @@ public final class Options {
                             || (isName(discover)
                                     && discover.getBytes(StandardCharsets.UTF_8).length <= MAX_DISCOVERY_NAME_BYTES),
                     "discover must be a name of 1 to " + MAX_DISCOVERY_NAME_BYTES + " bytes without white space");
+            check(
+                    !standalone || redirect == Redirect.FORWARD,
+                    "standalone must be off unless redirect is forward: a single Redis master never redirects");
             check(!leaderPatience.isNegative(), "leaderPatience must not be negative");
             check(
                     (tlsCert == null) == (tlsKey == null),

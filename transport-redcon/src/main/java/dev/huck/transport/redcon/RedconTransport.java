@@ -126,7 +126,7 @@ final class RedconTransport implements Transport {
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
         this.movingNotifier = new MovingPushMessageSender(clients, options.redirect());
-        this.commands = new RespConnectionCommands(clients, this::leads);
+        this.commands = new RespConnectionCommands(clients, options, this::leads);
         this.port = bind(wanted, host);
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()

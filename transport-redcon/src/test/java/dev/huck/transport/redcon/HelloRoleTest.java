@@ -15,4 +15,13 @@ class HelloRoleTest {
             assertTrue(served.exchange("HELLO\r\n").contains("role\r\n$7\r\nreplica\r\n"));
         }
     }
+
+    @Test
+    void helloReportsMasterOnAStandaloneFollower() throws IOException {
+        try (TransportFixture served =
+                new TransportFixture(TransportFixture.options().standalone(true), true)) {
+            served.engine.leads = false;
+            assertTrue(served.exchange("HELLO\r\n").contains("role\r\n$6\r\nmaster\r\n"));
+        }
+    }
 }

@@ -18,9 +18,11 @@ import java.util.function.Predicate;
 /** Implements the {@code CLIENT} command and its subcommands. */
 final class ClientSubcommands {
     private final ClientRegistry clients;
+    private final StandaloneHint standaloneHint;
 
-    ClientSubcommands(ClientRegistry clients) {
+    ClientSubcommands(ClientRegistry clients, StandaloneHint standaloneHint) {
         this.clients = clients;
+        this.standaloneHint = standaloneHint;
     }
 
     void declare(CommandRegistry.Builder<RespConnectionCommands.TransportCommandHandler> table) {
@@ -79,7 +81,7 @@ final class ClientSubcommands {
         table.add(
                 spec("setinfo", arity(3))
                         .help("Sets the name or version of the client's library.", "LIB-NAME name|LIB-VER version"),
-                ClientSubcommands::setInfo);
+                this::setInfo);
         table.add(spec("setname", arity(2)).help("Names this connection.", "name"), ClientSubcommands::setName);
         table.add(
                 onOffSpec("tracking", atLeast(2))
@@ -206,10 +208,11 @@ final class ClientSubcommands {
         });
     }
 
-    private static void setInfo(RespDispatcher dispatcher, Command command) {
+    private void setInfo(RespDispatcher dispatcher, Command command) {
         String value = printable(command, 2, command.string(1));
         if (command.is(1, "lib-name")) {
             dispatcher.info().library(value);
+            standaloneHint.onLibraryConnected(value);
         } else if (command.is(1, "lib-ver")) {
             dispatcher.info().libraryVersion(value);
         } else {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.Collection;
@@ -36,7 +37,7 @@ public final class RespConnectionCommands {
 
     private final CommandRegistry<TransportCommandHandler> commands;
     private final HttpRequestGuard http = new HttpRequestGuard();
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isMaster;
 
     /** Handles a command that the transport answers itself. */
     @FunctionalInterface
@@ -49,13 +50,13 @@ public final class RespConnectionCommands {
      *
      * @param leads whether this node leads
      */
-    public RespConnectionCommands(ClientRegistry clients, BooleanSupplier leads) {
-        this.leads = leads;
+    public RespConnectionCommands(ClientRegistry clients, Options options, BooleanSupplier leads) {
+        this.isMaster = options.standalone() ? () -> true : leads;
         CommandRegistry.Builder<TransportCommandHandler> table =
                 CommandRegistry.builder(respond -> (dispatcher, command) -> dispatcher.reply(respond::accept));
         table.group("connection", "@connection");
         declare(table);
-        new ClientSubcommands(clients).declare(table);
+        new ClientSubcommands(clients, new StandaloneHint(options)).declare(table);
         this.commands = table.build();
     }
 
@@ -160,7 +161,7 @@ public final class RespConnectionCommands {
         dispatcher.info().protocol(protocol);
         dispatcher.reply(sink -> {
             dispatcher.connection().buffer().resp3(protocol == 3);
-            writeHelloReply(sink, protocol, dispatcher.connection().id(), leads.getAsBoolean());
+            writeHelloReply(sink, protocol, dispatcher.connection().id(), isMaster.getAsBoolean());
         });
     }
 
@@ -177,7 +178,7 @@ public final class RespConnectionCommands {
         return (int) version;
     }
 
-    private static void writeHelloReply(ReplySink sink, int protocol, long id, boolean leads) {
+    private static void writeHelloReply(ReplySink sink, int protocol, long id, boolean isMaster) {
         sink.map(7);
         sink.text("server");
         sink.text("redis");
@@ -190,7 +191,7 @@ public final class RespConnectionCommands {
         sink.text("mode");
         sink.text("standalone");
         sink.text("role");
-        sink.text(leads ? "master" : "replica"); // Redis says "replica" in HELLO, but "slave" in INFO
+        sink.text(isMaster ? "master" : "replica"); // Redis says "replica" in HELLO, but "slave" in INFO
         sink.text("modules");
         sink.array(0);
     }

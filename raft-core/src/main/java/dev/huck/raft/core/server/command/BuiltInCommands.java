@@ -71,6 +71,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     private final Set<String> knownNames = new HashSet<>();
 
     private final boolean refusesHidden;
+    private final boolean isStandalone;
 
     /**
      * Builds the table of built-in commands.
@@ -97,6 +98,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         Options options = host.options();
         this.transportCommands = List.copyOf(transportCommands);
         this.refusesHidden = options.refusesHiddenCommands();
+        this.isStandalone = options.standalone();
         this.transports = new CommandCatalog();
         transports.add(transportCommands);
         CommandRegistry.Builder<BuiltInCommandHandler> table = CommandRegistry.builder(
@@ -138,7 +140,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         PubSubCommands.declare(table);
         table.group("generic", "@connection");
         new WaitCommand(topology, env).declare(table);
-        new RedisClusterCommands(topology, clients).declare(table);
+        new RedisClusterCommands(topology, clients, isStandalone).declare(table);
         new SentinelCommands(topology, options).declare(table);
         table.group("raft", "@raft");
         new FinnClusterCommands(cluster).declare(table);
@@ -162,6 +164,9 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     @Override
     public boolean submit(ClientHandler client, Command command) {
         try {
+            if (isStandalone) {
+                RedisClusterCommands.refuseAsStandalone(command);
+            }
             BuiltInCommandHandler handler = commands.find(command);
             if (handler == null) {
                 return false;

@@ -60,7 +60,7 @@ final class ConfigCommands {
         fixed.put("appendonly", "yes"); // Every write is in the log, so there are no periodic dumps.
         fixed.put("appendfsync", "always");
         fixed.put("bind", at.host());
-        fixed.put("cluster-enabled", "yes");
+        fixed.put("cluster-enabled", options.standalone() ? "no" : "yes");
         fixed.put(DATABASES, "1");
         fixed.put("dir", options.directory().toString());
         fixed.put(MAX_CLIENTS, Integer.toString(options.maxConnections()));

@@ -102,7 +102,7 @@ final class InfoCommand {
         sections.put("CPU", lines(InfoCommand::cpu));
         sections.put(COMMANDS, lines(commands::lines));
         sections.put("Errorstats", lines(this::errors));
-        sections.put("Cluster", lines(line -> line.accept("cluster_enabled", 1)));
+        sections.put("Cluster", lines(line -> line.accept("cluster_enabled", options.standalone() ? 0 : 1)));
         sections.put("Raft", lines(line -> {
             raft(status, line);
             client.runner().reportSessionStats(line);
@@ -194,9 +194,9 @@ final class InfoCommand {
 
     private void replication(BiConsumer<String, Object> line) {
         TopologyView view = topology.view();
-        boolean leads = view.leads();
-        line.accept("role", leads ? "master" : "slave");
-        if (!leads) {
+        boolean isMaster = view.leads() || options.standalone();
+        line.accept("role", isMaster ? "master" : "slave");
+        if (!isMaster) {
             TopologyNode master = view.master;
             line.accept("master_host", master == null ? "" : master.host());
             line.accept("master_port", master == null ? 0 : master.port());
@@ -204,7 +204,7 @@ final class InfoCommand {
             line.accept("slave_repl_offset", view.status.appliedIndex());
             line.accept("slave_read_only", options.forward() ? 0 : 1);
         }
-        List<TopologyNode> replicas = leads ? view.replicas() : List.of();
+        List<TopologyNode> replicas = isMaster && !options.standalone() ? view.replicas() : List.of();
         line.accept(
                 "connected_slaves",
                 replicas.stream().filter(node -> !node.isSilent()).count());

@@ -22,10 +22,30 @@ import java.util.function.Supplier;
 final class RedisClusterCommands {
     private final RedisTopology topology;
     private final Supplier<Client> clients;
+    private final boolean isStandalone;
 
-    RedisClusterCommands(RedisTopology topology, Supplier<Client> clients) {
+    RedisClusterCommands(RedisTopology topology, Supplier<Client> clients, boolean isStandalone) {
         this.topology = topology;
         this.clients = clients;
+        this.isStandalone = isStandalone;
+    }
+
+    /**
+     * Refuses the commands of Redis Cluster and Sentinel with the errors of a single Redis server. They stay declared
+     * on a standalone node, because ACL rules must mean the same on all nodes.
+     */
+    static void refuseAsStandalone(Command command) {
+        switch (command.name()) {
+            case "sentinel" -> throw CommandException.unknown(command);
+            case "cluster", "readonly", "readwrite", "asking" -> {
+                // Only CLUSTER takes arguments. A call with the wrong number gets the usual error.
+                boolean hasArguments = command.count() > 0;
+                if (hasArguments == command.name().equals("cluster")) {
+                    throw new CommandException("ERR This instance has cluster support disabled");
+                }
+            }
+            default -> {}
+        }
     }
 
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -190,9 +210,9 @@ final class RedisClusterCommands {
         reply.text(value);
     }
 
-    private static void role(TopologyView view, Reply reply) {
-        if (view.leads()) {
-            List<TopologyNode> replicas = view.replicas();
+    private void role(TopologyView view, Reply reply) {
+        if (view.leads() || isStandalone) {
+            List<TopologyNode> replicas = isStandalone ? List.of() : view.replicas();
             reply.array(3);
             reply.text("master");
             reply.integer(view.status.appliedIndex());

@@ -206,6 +206,28 @@ final class BuiltInCommandsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"LEADER", "FOLLOWER"})
+    void standaloneNodeAnswersLikeASingleRedisMaster(Role role) throws IOException {
+        shell = new CommandProcessingFixture(Options.builder().standalone(true).build());
+        shell.loop.role = role;
+        client = shell.connect();
+        String info = client.send("INFO").received();
+        assertTrue(info.contains("role:master\r\nconnected_slaves:0\r\n"), info);
+        assertTrue(info.contains("redis_mode:standalone") && info.contains("cluster_enabled:0"), info);
+        assertTrue(info.contains("raft_role:" + role.name().toLowerCase(Locale.ROOT)), info);
+        assertEquals("*3 $master :10 *0", client.send("ROLE").received());
+        assertTrue(client.send("CONFIG GET cluster-enabled").received().endsWith("$no"));
+        for (String command : List.of("CLUSTER SLOTS", "cluster myshardid", "READONLY", "READWRITE", "ASKING")) {
+            assertEquals(
+                    "-ERR This instance has cluster support disabled",
+                    client.send(command).received());
+        }
+        assertTrue(client.send("CLUSTER").received().startsWith("-ERR wrong number of arguments"));
+        assertTrue(client.send("SENTINEL masters").received().startsWith("-ERR unknown command 'SENTINEL'"));
+        assertEquals("$127.0.0.1:7481", client.send("RAFT LEADER").received());
+    }
+
     @Test
     void infoOfAFollowerNamesItsMaster() {
         shell.loop.role = Role.FOLLOWER;
