@@ -13,8 +13,10 @@ import dev.huck.example.clone.command.key.ExpiryCommands;
 import dev.huck.example.clone.command.key.KeyspaceCommands;
 import dev.huck.example.clone.command.key.KeyspaceEventNames;
 import dev.huck.example.clone.command.key.ObjectCommands;
+import dev.huck.example.clone.command.key.RecentScanCursors;
 import dev.huck.example.clone.command.key.RenameCopyCommands;
 import dev.huck.example.clone.command.key.ScanCommands;
+import dev.huck.example.clone.command.key.ScanCursors;
 import dev.huck.example.clone.command.key.SortCommand;
 import dev.huck.example.clone.command.list.ListCommands;
 import dev.huck.example.clone.command.list.ListIndexCommands;
@@ -69,6 +71,7 @@ import java.util.Map;
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
 public final class CloneMachine implements Machine {
     private final CommandVersionGate versionGate = new CommandVersionGate();
+    private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final Database database;
     private final TransactionCommands transactions;
     private final ScriptCommands scripts;
@@ -164,13 +167,17 @@ public final class CloneMachine implements Machine {
         ScriptCommands.CapturedScripts known = scripts.capture();
         RedisImportProgress progress = imports.capture();
         PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
+        RecentScanCursors cursors = scanCursors.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 KeyspaceSnapshotFormat.write(image, out);
-                known.write(out, progress.isActive() || !unconfirmed.isEmpty());
-                progress.write(out, !unconfirmed.isEmpty());
-                unconfirmed.write(out);
+                // Empty sections at the end are omitted, so that earlier releases can read the snapshot.
+                boolean hasPopsOrCursors = !unconfirmed.isEmpty() || !cursors.isEmpty();
+                known.write(out, progress.isActive() || hasPopsOrCursors);
+                progress.write(out, hasPopsOrCursors);
+                unconfirmed.write(out, !cursors.isEmpty());
+                cursors.write(out);
             }
 
             @Override
@@ -186,6 +193,7 @@ public final class CloneMachine implements Machine {
         scripts.restore(in);
         imports.restore(in);
         redelivery.restore(in);
+        scanCursors.restore(in);
     }
 
     /** Returns the database, for inspection by tests. */
@@ -257,7 +265,7 @@ public final class CloneMachine implements Machine {
         new HyperLogLogCommands(database).declare(table);
         new KeyspaceCommands(database, redelivery).declare(table);
         new ExpiryCommands(database).declare(table);
-        new ScanCommands(database).declare(table);
+        new ScanCommands(database, scanCursors).declare(table);
         new RenameCopyCommands(database, readyKeys).declare(table);
         new SortCommand(database, readyKeys).declare(table);
         ListCommands lists = new ListCommands(database, readyKeys);

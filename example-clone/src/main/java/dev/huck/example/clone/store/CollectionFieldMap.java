@@ -102,7 +102,7 @@ public final class CollectionFieldMap {
     }
 
     /** Returns the number of fields that sort before the given field, which need not exist. */
-    long rank(byte[] field) {
+    public long rank(byte[] field) {
         return region == null ? packed.rank(field) : region.rank(field);
     }
 

@@ -144,6 +144,11 @@ public final class CommandVersionGate {
         }
     }
 
+    /** Whether this node has applied a write under {@link #REDIS_7_4_VERSION}. Nodes may disagree on the result. */
+    public boolean hasAppliedRedis74() {
+        return appliedVersion >= REDIS_7_4_VERSION;
+    }
+
     /** Whether every member supports {@link #REDIS_7_0_VERSION}. */
     public boolean isUpgraded(WriteContext context) {
         int inUse = context.version();

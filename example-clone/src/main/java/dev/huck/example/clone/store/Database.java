@@ -437,6 +437,16 @@ public final class Database {
         return current.keys.size();
     }
 
+    /** Returns the number of keys that sort before the given key. Expired keys count as in {@link #size}. */
+    public long rank(byte[] key) {
+        return current.keys.rank(key);
+    }
+
+    /** Returns the key at a zero-based position in sorted order. The key may have expired. */
+    public byte[] nth(long rank) {
+        return current.keys.nth(rank);
+    }
+
     /** Estimates the memory usage of all databases in bytes. The result is the same on every node. */
     public long estimatedBytes() {
         long sum = 0;

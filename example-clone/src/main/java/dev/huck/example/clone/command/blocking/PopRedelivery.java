@@ -143,9 +143,9 @@ public final class PopRedelivery {
             return pops.isEmpty();
         }
 
-        /** Writes the last section of a snapshot. Writes nothing if there are no unconfirmed pops. */
-        public void write(DataOutput out) throws IOException {
-            if (isEmpty()) {
+        /** Writes a section of a snapshot. An empty section is omitted unless a later section follows. */
+        public void write(DataOutput out, boolean hasLaterSection) throws IOException {
+            if (isEmpty() && !hasLaterSection) {
                 return;
             }
             out.writeInt(pops.size());

@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.key;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.command.set.IntegerSets;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
@@ -13,17 +14,18 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /** {@code SCAN}, which iterates over the keys in sorted order, and {@code HSCAN}, {@code SSCAN} and {@code ZSCAN}. */
 public final class ScanCommands {
     private static final String[] OPTIONS = {"cursor", "[MATCH pattern]", "[COUNT count]", "[TYPE type]"};
-    private static final byte[] BEGINNING = {};
 
     private final Database database;
-    private final ScanCursors cursors = new ScanCursors();
+    private final ScanCursors cursors;
 
-    public ScanCommands(Database database) {
+    public ScanCommands(Database database, ScanCursors cursors) {
         this.database = database;
+        this.cursors = cursors;
     }
 
     public void declare(CommandTable.Builder table) {
@@ -63,8 +65,8 @@ public final class ScanCommands {
     private void scan(ReadContext context, Command command, Reply reply) {
         ScanOptions options = ScanOptions.of(command, 0);
         ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
-        byte[] from = cursors.next(
-                context, options, continues -> database.visit(context, BEGINNING, (key, kind) -> continues.test(key)));
+        ScannedKeys keys = new ScannedKeys.OfDatabase(context, database);
+        byte[] from = cursors.next(context, options, keys);
         database.visit(context, from, (key, kind) -> {
             if (!page.admits(key)) {
                 return false;
@@ -74,7 +76,7 @@ public final class ScanCommands {
             }
             return true;
         });
-        page.write(context, reply, cursors);
+        page.write(context, reply, cursors, keys);
     }
 
     /** Scans the elements of one collection. As in Redis, a small collection is returned in a single page. */
@@ -85,10 +87,14 @@ public final class ScanCommands {
         boolean isPacked = fields.collection() == StoredValue.NO_COLLECTION;
         ScanOptions options = isPacked ? asked.withoutPaging() : asked;
         ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
-        byte[] from = cursors.next(
-                context,
-                options,
-                continues -> fields.visit(BEGINNING, (field, marked, bytes, offset, length) -> continues.test(field)));
+        ScannedKeys keys = new ScannedKeys.OfCollection(fields);
+        List<byte[]> integers = kind == StoredValue.DataType.SET ? IntegerSets.members(context, fields) : null;
+        if (integers != null) {
+            integers.stream().filter(options.pattern()::matches).forEach(page::add);
+            page.write(context, reply, cursors, keys);
+            return;
+        }
+        byte[] from = cursors.next(context, options, keys);
         fields.visit(from, (field, marked, bytes, offset, length) -> {
             if (!page.admits(field)) {
                 return false;
@@ -105,6 +111,6 @@ public final class ScanCommands {
             }
             return true;
         });
-        page.write(context, reply, cursors);
+        page.write(context, reply, cursors, keys);
     }
 }

@@ -1,92 +1,97 @@
 package dev.huck.example.clone.command.key;
 
-import dev.huck.example.clone.store.KeyHash;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
+import java.io.DataInput;
+import java.io.IOException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Maps scan cursors to the keys at which scans resume. A cursor is a number and can't hold a key, so it is the hash of
- * the next key, and each node caches the keys of its most recent cursors. An unknown cursor, such as a cursor from
- * another node, is resolved by hashing all keys; if its key has been deleted, the scan restarts. So, as in Redis, a
- * scan returns every key that existed throughout, and may return some keys twice.
+ * Maps scan cursors to the keys at which scans resume. A cursor is a number and can't hold a key, so the keys of recent
+ * cursors are cached. The key of any other cursor, such as a cursor from another node, is searched for
+ * ({@link ScanCursorFormat}); if that key has been deleted, the scan restarts. So, as in Redis, a scan returns every key
+ * that existed throughout, and may return some keys twice.
  *
- * <p>A script or transaction must get the same result on every node, so it uses only the cached cursors that it created
- * itself.
+ * <p>A script or transaction must get the same result on every node, so it uses only the cached cursors that scripts
+ * and transactions created. These cursors are part of the replicated state.
  */
-final class ScanCursors {
-    private static final int MAX_CACHED_CURSORS = 10_000;
-    /** Cursors have only 48 bits because some clients store them as floating-point numbers. */
-    private static final int BITS = 48;
-
+public final class ScanCursors {
+    private static final int MAX_REPLICATED_KEY_BYTES = 1 << 20;
+    private static final int MAX_LOCAL_KEY_BYTES = 16 << 20;
     private static final byte[] BEGINNING = {};
 
-    /** The cursor cache of this node. The cache only saves time, so it is not replicated. */
-    private final Map<Long, byte[]> nodeCursors = new LinkedHashMap<>();
-
-    /** The cursors created by the write command at {@link #index} and {@link #ordinal}. */
-    private final Map<Long, byte[]> writeCursors = new LinkedHashMap<>();
+    private final CommandVersionGate versionGate;
+    /** The cursors that this node has returned. */
+    private final RecentScanCursors local = new RecentScanCursors(MAX_LOCAL_KEY_BYTES);
+    /** The cursors that log entries have returned since command version 4. */
+    private final RecentScanCursors replicated = new RecentScanCursors(MAX_REPLICATED_KEY_BYTES);
+    /** Before command version 4, the cursors that the write at {@link #index} and {@link #ordinal} has returned. */
+    private final RecentScanCursors ofOneWrite = new RecentScanCursors(Long.MAX_VALUE);
 
     private long index;
     private int ordinal;
 
+    public ScanCursors(CommandVersionGate versionGate) {
+        this.versionGate = versionGate;
+    }
+
+    /** Returns a copy of the replicated cursors, for a snapshot. */
+    public RecentScanCursors capture() {
+        return replicated.copy();
+    }
+
+    public void restore(DataInput in) throws IOException {
+        replicated.restore(in);
+    }
+
     /** Returns and caches the cursor that resumes a scan at the given key. */
-    long remember(ReadContext context, byte[] key) {
-        long cursor = cursor(key);
-        put(nodeCursors, cursor, key); // A client may continue the scan outside of the script or transaction.
+    long remember(ReadContext context, byte[] key, ScannedKeys keys) {
+        // A read keeps the old format as long as its cursor may reach an older node or an entry of an older version.
+        boolean hasPosition = context instanceof WriteContext
+                ? !CommandVersionGate.isBeforeRedis74(context)
+                : versionGate.hasAppliedRedis74();
+        long cursor = hasPosition ? ScanCursorFormat.withPosition(key, keys) : ScanCursorFormat.hashOnly(key);
+        local.put(cursor, key);
         if (context instanceof WriteContext write) {
-            put(of(write), cursor, key);
+            cursorsOf(write).put(cursor, key);
         }
         return cursor;
     }
 
-    private static void put(Map<Long, byte[]> cursors, long cursor, byte[] key) {
-        cursors.remove(cursor);
-        cursors.put(cursor, key);
-        if (cursors.size() > MAX_CACHED_CURSORS) {
-            cursors.remove(cursors.keySet().iterator().next());
+    private RecentScanCursors cursorsOf(WriteContext write) {
+        if (!CommandVersionGate.isBeforeRedis74(write)) {
+            return replicated;
         }
-    }
-
-    private Map<Long, byte[]> of(WriteContext write) {
         if (write.index() != index || write.ordinal() != ordinal) {
             index = write.index();
             ordinal = write.ordinal();
-            writeCursors.clear();
+            ofOneWrite.clear();
         }
-        return writeCursors;
+        return ofOneWrite;
     }
 
-    private static long cursor(byte[] key) {
-        return Math.max(1, KeyHash.of(key, BITS));
-    }
-
-    /**
-     * Returns the key at which a scan starts or resumes.
-     *
-     * @param visit passes all keys in order to a predicate, until the predicate returns false
-     */
-    byte[] next(ReadContext context, ScanOptions options, Consumer<Predicate<byte[]>> visit) {
-        byte[] from = options.cursor() == 0 ? BEGINNING : find(context, options.cursor(), visit);
+    /** Returns the key at which a scan starts or resumes. */
+    byte[] next(ReadContext context, ScanOptions options, ScannedKeys keys) {
+        byte[] found = options.cursor() == 0 ? null : find(context, options.cursor(), keys);
+        byte[] from = found == null ? BEGINNING : found;
         byte[] first = options.pattern().first();
         return Arrays.compareUnsigned(from, first) < 0 ? first : from;
     }
 
-    private byte[] find(ReadContext context, long cursor, Consumer<Predicate<byte[]>> visit) {
-        byte[] known = (context instanceof WriteContext write ? of(write) : nodeCursors).get(cursor);
-        if (known != null) {
-            return known;
+    private byte @Nullable [] find(ReadContext context, long cursor, ScannedKeys keys) {
+        byte[] cached = context instanceof WriteContext write ? cursorsOf(write).get(cursor) : findForRead(cursor);
+        if (cached != null) {
+            return cached;
         }
-        byte[][] found = {BEGINNING};
-        visit.accept(key -> {
-            boolean matches = cursor(key) == cursor;
-            found[0] = matches ? key : found[0];
-            return !matches;
-        });
-        return found[0];
+        return CommandVersionGate.isBeforeRedis74(context)
+                ? ScanCursorFormat.findHashOnly(cursor, keys)
+                : ScanCursorFormat.find(cursor, keys);
+    }
+
+    private byte @Nullable [] findForRead(long cursor) {
+        byte[] cached = local.get(cursor);
+        return cached == null ? replicated.get(cursor) : cached;
     }
 }

@@ -42,9 +42,9 @@ final class ScanPage {
         found.add(text);
     }
 
-    void write(ReadContext context, Reply reply, ScanCursors cursors) {
+    void write(ReadContext context, Reply reply, ScanCursors cursors, ScannedKeys keys) {
         reply.array(2);
-        reply.text(Long.toString(next == null ? 0 : cursors.remember(context, next)));
+        reply.text(Long.toString(next == null ? 0 : cursors.remember(context, next, keys)));
         reply.array(found.size());
         found.forEach(reply::bulk);
     }

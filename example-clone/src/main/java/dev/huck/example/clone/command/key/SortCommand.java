@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.key;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.command.set.IntegerSets;
 import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.support.ReplyHelpers;
 import dev.huck.example.clone.command.zset.SortedSetCommands;
@@ -189,7 +190,7 @@ public final class SortCommand {
 
     private List<byte[]> sorted(ReadContext context, byte[] key, SortOptions options) {
         StoredValue value = database.find(context, key);
-        List<byte[]> elements = value == null ? List.of() : elements(value);
+        List<byte[]> elements = value == null ? List.of() : elements(context, value);
         if (options.keepsOrder()) {
             if (options.descends) {
                 elements = new ArrayList<>(elements);
@@ -210,10 +211,10 @@ public final class SortCommand {
     }
 
     /** Returns the elements of a collection in their stored order. */
-    private List<byte[]> elements(StoredValue value) {
+    private List<byte[]> elements(ReadContext context, StoredValue value) {
         return switch (value.kind()) {
             case LIST -> database.list(value).elements(IndexRange.ALL);
-            case SET -> members(database.fields(value, StoredValue.DataType.SET));
+            case SET -> IntegerSets.inReplyOrder(context, members(database.fields(value, StoredValue.DataType.SET)));
             case ZSET -> {
                 SortedSetValue members = SortedSetCommands.of(database, value);
                 yield members.members(new IndexRange(0, members.size())).stream()

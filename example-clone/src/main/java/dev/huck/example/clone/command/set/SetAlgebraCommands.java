@@ -53,7 +53,7 @@ public final class SetAlgebraCommands {
                 (context, command, reply) -> {
                     Collection<byte[]> members = operation.apply(sets(context, command, 0, command.count()));
                     reply.set(members.size());
-                    members.forEach(reply::bulk);
+                    IntegerSets.inReplyOrder(context, members).forEach(reply::bulk);
                 },
                 spec -> spec.keys(1, -1, 1).help("Returns " + what + ".", "key ..."));
         String access = name.equals("sinter") ? "RW" : "OW"; // The access flags match those that Redis reports.

@@ -150,7 +150,7 @@ public final class SetCommands {
             ReplyHelpers.bulkOrNil(reply, popped.isEmpty() ? null : popped.get(0));
         } else {
             reply.set(popped.size());
-            popped.forEach(reply::bulk);
+            IntegerSets.inReplyOrder(context, popped).forEach(reply::bulk);
         }
     }
 
@@ -164,13 +164,15 @@ public final class SetCommands {
     }
 
     private void srandmember(ReadContext context, Command command, Reply reply) {
-        RandomSampler.write(
-                context,
-                command,
-                reply,
-                database.memoryGuard(),
-                database.fields(context, command.bytes(0), KIND),
-                member -> {});
+        CollectionFieldMap set = database.fields(context, command.bytes(0), KIND);
+        boolean takesAll = command.count() == 2 && RandomSampler.count(command) >= set.size();
+        List<byte[]> integers = takesAll ? IntegerSets.members(context, set) : null;
+        if (integers == null) {
+            RandomSampler.write(context, command, reply, database.memoryGuard(), set, member -> {});
+        } else {
+            reply.array(integers.size());
+            integers.forEach(reply::bulk);
+        }
     }
 
     private void sismember(ReadContext context, Command command, Reply reply) {
@@ -193,6 +195,11 @@ public final class SetCommands {
     private void smembers(ReadContext context, Command command, Reply reply) {
         CollectionFieldMap set = database.fields(context, command.bytes(0), KIND);
         reply.set((int) set.size());
+        List<byte[]> integers = IntegerSets.members(context, set);
+        if (integers != null) {
+            integers.forEach(reply::bulk);
+            return;
+        }
         set.visit(NOTHING, (member, marked, bytes, offset, length) -> {
             reply.bulk(member);
             return true;
