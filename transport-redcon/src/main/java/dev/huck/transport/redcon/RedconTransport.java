@@ -218,6 +218,7 @@ final class RedconTransport implements Transport {
 
     @Override
     public void start(Gateway engine) {
+        clients.firstId(engine.firstClientId());
         handlers = new ConnectionHandlerFactory(
                 engine,
                 handshake(""),

@@ -20,6 +20,16 @@ public interface Gateway {
     Session connected(ClientConnection connection);
 
     /**
+     * The id for the transport's first client, from which later ids count up. The engine chooses it so that an id names
+     * no client of another node or of an earlier run. Called once.
+     *
+     * @return a positive number; 1 by default
+     */
+    default long firstClientId() {
+        return 1;
+    }
+
+    /**
      * Called when a frame has arrived from a peer.
      *
      * @param frame the frame; the engine detects corruption

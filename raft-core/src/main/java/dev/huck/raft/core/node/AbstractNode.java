@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -113,6 +114,12 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public Session connected(ClientConnection connection) {
         return clients().connected(connection);
+    }
+
+    /** Returns a random id. Ids stay below 2^53, so that JavaScript and Lua represent them exactly. */
+    @Override
+    public long firstClientId() {
+        return ThreadLocalRandom.current().nextLong(1, 1L << 52);
     }
 
     @Override

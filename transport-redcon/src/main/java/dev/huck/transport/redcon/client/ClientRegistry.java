@@ -86,6 +86,11 @@ public final class ClientRegistry {
         return false;
     }
 
+    /** Sets the id of the first client. Called before any client connects. */
+    public void firstId(long id) {
+        lastId.set(id - 1);
+    }
+
     public long nextId() {
         return lastId.incrementAndGet();
     }
