@@ -8,6 +8,7 @@ import dev.huck.example.clone.command.dump.RedisImportProgress;
 import dev.huck.example.clone.command.geo.GeoCommands;
 import dev.huck.example.clone.command.geo.GeoSearchCommands;
 import dev.huck.example.clone.command.hash.HashCommands;
+import dev.huck.example.clone.command.hash.HashFieldExpiryCommands;
 import dev.huck.example.clone.command.key.DatabaseCommands;
 import dev.huck.example.clone.command.key.ExpiryCommands;
 import dev.huck.example.clone.command.key.KeyspaceCommands;
@@ -273,6 +274,7 @@ public final class CloneMachine implements Machine {
         new ListMoveAndPopCommands(database, lists, readyKeys, redelivery).declare(table);
         new ListIndexCommands(database, lists).declare(table);
         new HashCommands(database).declare(table);
+        new HashFieldExpiryCommands(database).declare(table);
         new SetCommands(database).declare(table);
         new SetAlgebraCommands(database).declare(table);
         SortedSetCommands sorted = new SortedSetCommands(database, readyKeys);

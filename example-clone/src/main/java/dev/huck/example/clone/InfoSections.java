@@ -25,6 +25,7 @@ final class InfoSections {
         sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(database.countChanges())));
         Map<String, String> stats = new LinkedHashMap<>();
         stats.put("expired_keys", Long.toString(database.countExpired()));
+        stats.put("expired_subkeys", Long.toString(database.countExpiredFields()));
         stats.put("evicted_keys", Long.toString(eviction.evicted()));
         stats.put("unconfirmed_pops", Integer.toString(redelivery.size()));
         sections.put("Stats", stats);
@@ -60,7 +61,8 @@ final class InfoSections {
             if (contents != null && contents.keys.size() > 0) {
                 lines.put(
                         "db" + number,
-                        "keys=" + contents.keys.size() + ",expires=" + contents.countKeysWithDeadline() + ",avg_ttl=0");
+                        "keys=" + contents.keys.size() + ",expires=" + contents.countKeysWithDeadline() + ",avg_ttl=0"
+                                + ",subexpiry=" + contents.countHashesWithDeadline());
             }
         }
         return lines;

@@ -7,6 +7,7 @@ import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,8 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     private byte[] key = {};
     private long deadline;
     private boolean isSkipped;
+    private boolean hasExpiredField;
+    private boolean hasCopiedField;
 
     /** The name of the command that adds the buffered elements. */
     private String addCommandName = "";
@@ -52,7 +55,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     /**
      * Creates a converter that passes its commands to the given sink.
      *
-     * @param now keys that expire before this time, in milliseconds, are skipped; 0 to skip no keys
+     * @param now keys and hash fields that expire before this time, in milliseconds, are skipped; 0 to skip none
      * @param warnings receives a line for each way in which the copy differs from the RDB file
      */
     RdbToCommands(ExistingDataPolicy existingData, long now, CommandSink sink, Consumer<String> warnings) {
@@ -148,7 +151,24 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
 
     @Override
     public void field(byte[] field, byte[] value) throws IOException {
+        hasCopiedField = true;
         add("hset", field, value);
+    }
+
+    @Override
+    public void expiringField(byte[] field, byte[] value, long fieldDeadline) throws IOException {
+        if (fieldDeadline < now) {
+            hasExpiredField = true;
+            return;
+        }
+        hasCopiedField = true;
+        flush(); // The earlier fields go first, because a small hash keeps the order of its fields.
+        send("hsetex", key, "pxat", Math.min(fieldDeadline, HashValue.MAX_DEADLINE), "fields", 1, field, value);
+    }
+
+    @Override
+    public boolean acceptsExpiringFields() {
+        return true;
     }
 
     @Override
@@ -196,11 +216,13 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
         if (deadline != RdbFile.NO_DEADLINE) {
             send("pexpireat", key, deadline);
         }
-        if (isSkipped) {
+        if (isSkipped || (hasExpiredField && !hasCopiedField)) {
             expired++;
         } else {
             keys++;
         }
         isSkipped = false;
+        hasExpiredField = false;
+        hasCopiedField = false;
     }
 }

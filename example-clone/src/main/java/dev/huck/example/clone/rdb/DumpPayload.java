@@ -25,6 +25,11 @@ public final class DumpPayload {
      * @throws UncheckedIOException if the payload would exceed the maximum string length
      */
     public static byte[] of(Consumer<RdbOutput> content) {
+        return of(false, content);
+    }
+
+    /** Like {@link #of(Consumer)}, but in the RDB version of Redis 7.4 if the content is a hash with field TTLs. */
+    public static byte[] of(boolean hasExpiringFields, Consumer<RdbOutput> content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] more, int offset, int length) {
@@ -36,7 +41,7 @@ public final class DumpPayload {
         };
         RdbOutput out = new RdbOutput(bytes);
         content.accept(out);
-        out.littleEndian(RdbOutput.VERSION, Short.BYTES);
+        out.littleEndian(RdbOutput.version(hasExpiringFields), Short.BYTES);
         out.finish();
         return bytes.toByteArray();
     }
@@ -49,8 +54,11 @@ public final class DumpPayload {
         ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
         Crc64 checksum = new Crc64();
         checksum.add(payload, 0, payload.length - Long.BYTES);
-        return RdbFile.isKnown(in.getShort(payload.length - FOOTER) & 0xffff)
-                && in.getLong(payload.length - Long.BYTES) == checksum.sum();
+        return RdbFile.isKnown(version(payload)) && in.getLong(payload.length - Long.BYTES) == checksum.sum();
+    }
+
+    private static int version(byte[] payload) {
+        return ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).getShort(length(payload)) & 0xffff;
     }
 
     /** Returns the length of an intact payload without its footer. */
@@ -77,7 +85,7 @@ public final class DumpPayload {
     public static void read(byte[] payload, long maxBytes, RdbValueSink sink) throws IOException {
         RdbInput in = content(payload, maxBytes);
         try {
-            new RdbValueReader(in, sink).read(in.readByte());
+            new RdbValueReader(in, sink, version(payload)).read(in.readByte());
         } catch (EOFException e) {
             throw RdbException.damaged("it is cut off");
         }

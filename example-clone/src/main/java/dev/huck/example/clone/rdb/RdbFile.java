@@ -20,7 +20,7 @@ public final class RdbFile {
     /** The RDB version of Redis 8.8, the newest that can be read. */
     private static final int MAX_REDIS_VERSION = 14;
     /** The RDB version of Valkey 9. */
-    private static final int VALKEY_VERSION = 80;
+    static final int VALKEY_VERSION = 80;
 
     private static final int FIRST_WITH_CHECKSUM = 5;
 
@@ -95,7 +95,7 @@ public final class RdbFile {
                 case SLOT -> skipNumbers(in, 3);
                 case AUX -> sink.auxField(text(in.string()), text(in.string()));
                 default -> {
-                    key(in, type, database, deadline, sink);
+                    key(in, version, type, database, deadline, sink);
                     deadline = NO_DEADLINE;
                 }
             }
@@ -146,11 +146,12 @@ public final class RdbFile {
         }
     }
 
-    private static void key(RdbInput in, int type, int database, long deadline, RdbFileSink sink) throws IOException {
+    private static void key(RdbInput in, int version, int type, int database, long deadline, RdbFileSink sink)
+            throws IOException {
         byte[] key = in.string();
         sink.begin(database, key, deadline);
         try {
-            new RdbValueReader(in, sink).read(type);
+            new RdbValueReader(in, sink, version).read(type);
         } catch (RdbException e) {
             throw e.at("key '" + text(key) + "' of database " + database);
         }
@@ -169,9 +170,10 @@ public final class RdbFile {
         private int database = -1;
 
         /** Creates a writer and writes the file header. */
-        public RdbFileWriter(OutputStream bytes) {
+        public RdbFileWriter(OutputStream bytes, boolean hasExpiringFields) {
             out = new RdbOutput(bytes);
-            out.bytes(("REDIS00" + RdbOutput.VERSION).getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
+            String header = "REDIS00" + RdbOutput.version(hasExpiringFields);
+            out.bytes(header.getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
         }
 
         /** Writes a function library. */

@@ -12,11 +12,18 @@ public final class RdbOutput {
     /** The RDB version that the clone writes, which is that of Redis 7.0. */
     static final int VERSION = 10;
 
+    /** The RDB version of Redis 7.4, which the clone writes if a hash field has a TTL. */
+    private static final int FIELD_EXPIRY_VERSION = 12;
+
     private final OutputStream out;
     private final Crc64 checksum = new Crc64();
 
     RdbOutput(OutputStream out) {
         this.out = out;
+    }
+
+    static int version(boolean hasExpiringFields) {
+        return hasExpiringFields ? FIELD_EXPIRY_VERSION : VERSION;
     }
 
     /** Writes the lowest byte of a number. */
@@ -74,6 +81,11 @@ public final class RdbOutput {
     public void string(byte[] bytes, int offset, int length) {
         number(length);
         bytes(bytes, offset, length);
+    }
+
+    /** Writes a Unix time in milliseconds. */
+    public void time(long millis) {
+        littleEndian(millis, Long.BYTES);
     }
 
     /** Writes the score of a sorted set member as a binary double. */

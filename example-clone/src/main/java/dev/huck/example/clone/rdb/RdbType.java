@@ -2,7 +2,7 @@ package dev.huck.example.clone.rdb;
 
 /**
  * The RDB type codes, which form the first byte of a value. The clone writes only the public codes, which every Redis
- * since 7.0 reads.
+ * since 7.0 reads, except that {@link #EXPIRING_HASH} needs Redis 7.4.
  */
 public final class RdbType {
     public static final int STRING = 0;
@@ -26,13 +26,12 @@ public final class RdbType {
     public static final int STREAM = 19;
     static final int SET_LISTPACK = 20;
     static final int STREAM_OF_7_2 = 21;
-    /**
-     * The codes from this one to {@link #LAST_EXPIRING_HASH} are the Redis and Valkey encodings of hashes whose fields
-     * have a TTL.
-     */
-    static final int FIRST_EXPIRING_HASH = 22;
+    /** A hash with field TTLs, in two different layouts: of Valkey 9, and of a release candidate of Redis 7.4. */
+    static final int EARLY_EXPIRING_HASH = 22;
 
-    static final int LAST_EXPIRING_HASH = 25;
+    static final int EARLY_EXPIRING_HASH_LISTPACK = 23;
+    public static final int EXPIRING_HASH = 24;
+    static final int EXPIRING_HASH_LISTPACK = 25;
     static final int STREAM_OF_8_6 = 26;
     static final int STREAM_OF_8_8 = 27;
     static final int ARRAY = 28;

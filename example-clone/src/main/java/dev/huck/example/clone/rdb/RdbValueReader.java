@@ -19,14 +19,16 @@ final class RdbValueReader {
 
     private final RdbInput in;
     private final RdbValueSink sink;
+    private final int version;
 
     /** Reads one element or one pair of a collection. */
     private interface ElementReader {
         void read() throws IOException;
     }
 
-    RdbValueReader(RdbInput in, RdbValueSink sink) {
+    RdbValueReader(RdbInput in, RdbValueSink sink, int version) {
         this.in = in;
+        this.version = version;
         this.sink = sink;
     }
 
@@ -57,11 +59,58 @@ final class RdbValueReader {
                 throw RdbException.unsupported("data of the module type " + moduleType(in));
             case RdbType.ARRAY ->
                 throw RdbException.unsupported("an array: delete the key at the source, or store it as a list");
-            default ->
-                throw type >= RdbType.FIRST_EXPIRING_HASH && type <= RdbType.LAST_EXPIRING_HASH
-                        ? RdbException.unsupported("a hash whose fields expire: send HPERSIST for them to the source")
-                        : RdbException.damaged("a value of the unknown type " + type);
+            case RdbType.EARLY_EXPIRING_HASH,
+                    RdbType.EARLY_EXPIRING_HASH_LISTPACK,
+                    RdbType.EXPIRING_HASH,
+                    RdbType.EXPIRING_HASH_LISTPACK -> expiringHash(type);
+            default -> throw RdbException.damaged("a value of the unknown type " + type);
         }
+    }
+
+    private void expiringHash(int type) throws IOException {
+        if (!sink.acceptsExpiringFields()) {
+            throw RdbException.unsupported("a hash whose fields expire: send HPERSIST for them to the source");
+        }
+        if (type == RdbType.EARLY_EXPIRING_HASH && version == RdbFile.VALKEY_VERSION) {
+            repeat(() -> field(string(), string(), in.littleEndian(Long.BYTES), RdbFile.NO_DEADLINE));
+            return;
+        }
+        // The final layouts start with the earliest deadline. Unless packed, a deadline is 1 more than its distance.
+        long base = type >= RdbType.EXPIRING_HASH ? in.littleEndian(Long.BYTES) - 1 : 0;
+        if (type == RdbType.EXPIRING_HASH || type == RdbType.EARLY_EXPIRING_HASH) {
+            repeat(() -> {
+                long offset = in.number();
+                field(string(), string(), offset == 0 ? RdbFile.NO_DEADLINE : base + offset, RdbFile.NO_DEADLINE);
+            });
+            return;
+        }
+        PackedElementReader packed = new Listpack(in.string());
+        while (packed.hasNext()) {
+            field(next(packed), next(packed), deadline(packed.next()), 0);
+        }
+    }
+
+    /** Passes on a field, which has no TTL if its deadline equals {@code none}. */
+    private void field(byte[] field, byte[] value, long deadline, long none) throws IOException {
+        if (deadline == none) {
+            sink.field(field, value);
+        } else if (deadline < 0) {
+            throw noDeadline();
+        } else {
+            sink.expiringField(field, value, Math.max(1, deadline));
+        }
+    }
+
+    private static long deadline(byte[] digits) throws RdbException {
+        try {
+            return Long.parseLong(new String(digits, StandardCharsets.US_ASCII));
+        } catch (NumberFormatException e) {
+            throw noDeadline();
+        }
+    }
+
+    private static RdbException noDeadline() {
+        return RdbException.damaged("a field with an invalid expiry time");
     }
 
     /** Reads the ID of a module type, and returns its name. The ID has nine six-bit letters and a ten-bit version. */

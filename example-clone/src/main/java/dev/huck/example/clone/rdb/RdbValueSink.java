@@ -19,6 +19,16 @@ public interface RdbValueSink {
     /** Receives a field of a hash, with its value. */
     void field(byte[] field, byte[] value) throws IOException;
 
+    /** Receives a field of a hash that has a TTL. The deadline is a positive Unix time in milliseconds. */
+    default void expiringField(byte[] field, byte[] value, long deadline) throws IOException {
+        throw RdbException.unsupported("a hash whose fields expire");
+    }
+
+    /** Whether hashes with field TTLs are read. If not, they are refused with the error of the earlier releases. */
+    default boolean acceptsExpiringFields() {
+        return false;
+    }
+
     /** Receives a member of a sorted set, with a score that is never NaN. */
     void scored(byte[] member, double score) throws IOException;
 

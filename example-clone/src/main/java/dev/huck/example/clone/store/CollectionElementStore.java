@@ -103,7 +103,7 @@ public final class CollectionElementStore {
                 ByteBuffer.allocate(Long.BYTES).putLong(collection).array(), 1, Long.BYTES);
     }
 
-    private static byte[] prefix(long collection, int part) {
+    static byte[] prefix(long collection, int part) {
         return ByteBuffer.allocate(Long.BYTES).putLong(collection << 8 | part).array();
     }
 }

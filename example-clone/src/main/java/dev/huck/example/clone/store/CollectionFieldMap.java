@@ -18,6 +18,7 @@ public final class CollectionFieldMap {
     /** The number of the map in the collection store, or {@link StoredValue#NO_COLLECTION} while the map is packed. */
     private long collection = StoredValue.NO_COLLECTION;
 
+    private long reservedCollection = StoredValue.NO_COLLECTION;
     private @Nullable BTreePrefixView region;
 
     private CollectionFieldMap(CollectionElementStore elements) {
@@ -38,6 +39,30 @@ public final class CollectionFieldMap {
             fields.packed = new PackedFields(content);
         }
         return fields;
+    }
+
+    /**
+     * Opens the fields of a hash, which may have a collection although they are packed.
+     *
+     * @param packed the packed fields; null if the fields are in the collection
+     */
+    static CollectionFieldMap of(CollectionElementStore elements, long collection, @Nullable PackedFields packed) {
+        CollectionFieldMap fields = new CollectionFieldMap(elements);
+        fields.reservedCollection = collection;
+        if (packed == null) {
+            fields.unpacked();
+        } else {
+            fields.packed = packed;
+        }
+        return fields;
+    }
+
+    /** Returns the collection that holds the fields, or will hold them when they no longer can be packed. */
+    long reserveCollection() {
+        if (reservedCollection == StoredValue.NO_COLLECTION) {
+            reservedCollection = elements.create();
+        }
+        return reservedCollection;
     }
 
     /** Returns the content to store at the key. The map must not be empty. */
@@ -75,7 +100,7 @@ public final class CollectionFieldMap {
         if (region != null) {
             return region;
         }
-        collection = elements.create();
+        collection = reserveCollection();
         BTreePrefixView target = elements.region(collection, 0);
         packed.visit(new byte[0], (field, marked, bytes, offset, length) -> {
             target.put(field, Arrays.copyOfRange(bytes, offset, offset + length));

@@ -43,6 +43,7 @@ public final class Database {
     private int selected;
     private DatabaseContents current = open(0);
     private long expired;
+    private long expiredFields;
 
     public Database(CommandVersionGate versionGate) {
         this.versionGate = versionGate;
@@ -102,7 +103,7 @@ public final class Database {
     @Nullable
     public StoredValue peek(ReadContext context, byte[] key) {
         StoredValue value = current.get(key);
-        return value == null || ExpiryIndex.isExpired(context, value.deadline()) ? null : value;
+        return value == null || ExpiryIndex.isExpired(context, value.effectiveDeadline()) ? null : value;
     }
 
     private void recordAccess(ReadContext context, byte[] key) {
@@ -114,7 +115,8 @@ public final class Database {
     public boolean exists(ReadContext context, byte[] key) {
         byte[] stored = current.keys.get(key);
         return stored != null
-                && !(current.keys.isMarked() && ExpiryIndex.isExpired(context, StoredValue.deadline(stored)));
+                && !(current.keys.isMarked()
+                        && ExpiryIndex.isExpired(context, StoredValue.effectiveDeadline(stored, 0, stored.length)));
     }
 
     /** A callback that receives keys in ascending order. */
@@ -130,7 +132,7 @@ public final class Database {
             if (!marked) {
                 return visitor.key(key, StoredValue.DataType.STRING);
             }
-            boolean isExpired = ExpiryIndex.isExpired(context, StoredValue.deadline(bytes, offset));
+            boolean isExpired = ExpiryIndex.isExpired(context, StoredValue.effectiveDeadline(bytes, offset, length));
             return isExpired || visitor.key(key, StoredValue.kind(bytes[offset]));
         });
     }
@@ -167,7 +169,7 @@ public final class Database {
     public void set(WriteContext context, byte[] key, StoredValue value) {
         beforeChange(context, key);
         signalStreamRemoval(context, key);
-        if (ExpiryIndex.isExpired(context, value.deadline())) {
+        if (ExpiryIndex.isExpired(context, value.effectiveDeadline())) {
             current.discard(key);
             if (value.hasCollection()) {
                 // The elements of the new value may not have belonged to the key yet.
@@ -234,9 +236,12 @@ public final class Database {
 
     /**
      * Returns the fields of a value, which must have the given type, or an empty map for null. After changing the map,
-     * pass it to {@link #store}.
+     * pass it to {@link #store}. The map of a hash is only for reading and includes expired fields; see {@link #hash}.
      */
     public CollectionFieldMap fields(@Nullable StoredValue value, StoredValue.DataType kind) {
+        if (value != null && kind == StoredValue.DataType.HASH) {
+            return HashValue.storedFields(current.elements, value.content(kind), false);
+        }
         return value == null
                 ? CollectionFieldMap.create(current.elements)
                 : CollectionFieldMap.of(current.elements, value.content(kind));
@@ -257,6 +262,41 @@ public final class Database {
             store(context, key, old, kind, fields.content());
         } else if (old != null) {
             remove(context, key);
+        }
+    }
+
+    /** Returns the hash at a key, or an empty hash if the key does not exist. */
+    public HashValue hash(ReadContext context, byte[] key) {
+        return hash(context, find(context, key));
+    }
+
+    /** Opens a stored value as a hash, or returns an empty hash for null. */
+    public HashValue hash(ReadContext context, @Nullable StoredValue value) {
+        return new HashValue(
+                context, current.elements, value == null ? null : value.content(StoredValue.DataType.HASH));
+    }
+
+    /**
+     * Stores a hash that a command has changed. If the hash is empty, the key is deleted.
+     *
+     * @param old the value that {@link #find} returned; null if the key did not exist
+     * @return whether the key exists now
+     */
+    public boolean store(WriteContext context, byte[] key, @Nullable StoredValue old, HashValue hash) {
+        boolean isEmpty = hash.size() == 0;
+        reportExpiredFields(context, key, hash.countRemovedExpired() + (isEmpty ? hash.countExpired() : 0));
+        if (isEmpty) {
+            remove(context, key);
+        } else {
+            store(context, key, old, StoredValue.DataType.HASH, hash.content());
+        }
+        return !isEmpty;
+    }
+
+    private void reportExpiredFields(WriteContext context, byte[] key, long count) {
+        if (count > 0) {
+            expiredFields += count;
+            notifications.send(context, 'h', "hexpired", key);
         }
     }
 
@@ -305,6 +345,10 @@ public final class Database {
 
     private void beforeChange(WriteContext context, byte[] key) {
         recordChange(context, selected, key);
+        if (context.isPast(current.fieldDeadlines.next())) {
+            // A hash whose fields have all expired may be overwritten before a tick has removed it.
+            removeIfAllFieldsExpired(context, key);
+        }
         recordAccess(context, key);
         if (notifications.isEnabled()) {
             if (ExpiryIndex.isExpired(context, current.deadline(key))) {
@@ -333,7 +377,18 @@ public final class Database {
         long deadline = open(database).deadline(key);
         boolean isExpired = ExpiryIndex.isExpired(context, deadline);
         return watchVersions.isChangedAfter(nanos, database, key)
-                || (isExpired && ExpiryIndex.expiryNanos(deadline) > nanos);
+                || (isExpired && ExpiryIndex.expiryNanos(deadline) > nanos)
+                || hasFieldExpiredAfter(nanos, context, open(database), key);
+    }
+
+    private static boolean hasFieldExpiredAfter(
+            long nanos, ReadContext context, DatabaseContents contents, byte[] key) {
+        StoredValue value = contents.countHashesWithDeadline() == 0 ? null : contents.get(key);
+        return value != null
+                && ExpiryIndex.isExpired(context, value.firstFieldDeadline())
+                && ExpiryIndex.expiryNanos(
+                                new HashValue(context, contents.elements, value.content()).lastPassedDeadline())
+                        > nanos;
     }
 
     /** Returns the time of the most recent change of any key. Thread-safe. */
@@ -349,6 +404,11 @@ public final class Database {
     /** Returns the number of expired keys that were removed since this node started or restored a snapshot. */
     public long countExpired() {
         return expired;
+    }
+
+    /** Returns the number of expired hash fields that were removed since this node started or restored a snapshot. */
+    public long countExpiredFields() {
+        return expiredFields;
     }
 
     /** Removes all keys of a database. */
@@ -391,16 +451,51 @@ public final class Database {
         });
     }
 
-    /** Removes a batch of expired keys from each database. */
+    /** Removes a batch of expired keys and a batch of expired hash fields from each database. */
     public void tick(WriteContext context) {
         for (int number = 0; number < COUNT; number++) {
             if (all[number] != null) {
                 select(number);
                 current.keys.flushWrites();
                 current.deadlines.expiredKeys(context, EXPIRY_BATCH_SIZE).forEach(key -> expire(context, key));
+                expireFields(context);
             }
         }
         select(0);
+    }
+
+    private void expireFields(WriteContext context) {
+        long limit = expiredFields + EXPIRY_BATCH_SIZE;
+        for (byte[] key : current.fieldDeadlines.expiredKeys(context, EXPIRY_BATCH_SIZE)) {
+            if (expiredFields < limit && !expire(context, key) && !removeIfAllFieldsExpired(context, key)) {
+                StoredValue value = Objects.requireNonNull(current.get(key));
+                HashValue hash = hash(context, value);
+                recordFieldExpiry(key, hash);
+                hash.removeExpired(limit - expiredFields);
+                current.update(key, value, hash.content());
+                reportExpiredFields(context, key, hash.countRemovedExpired());
+            }
+        }
+    }
+
+    /** Removes a hash that has not expired itself but has only expired fields. Returns whether the key was removed. */
+    private boolean removeIfAllFieldsExpired(WriteContext context, byte[] key) {
+        StoredValue value = current.get(key);
+        if (value == null
+                || !ExpiryIndex.isExpired(context, value.effectiveDeadline())
+                || ExpiryIndex.isExpired(context, value.deadline())) {
+            return false;
+        }
+        HashValue hash = hash(context, value);
+        recordFieldExpiry(key, hash);
+        reportExpiredFields(context, key, hash.countExpired());
+        current.discard(key);
+        notifications.send(context, 'g', "del", key);
+        return true;
+    }
+
+    private void recordFieldExpiry(byte[] key, HashValue hash) {
+        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(hash.lastPassedDeadline()), selected, key);
     }
 
     /** Removes a key if it has expired, and returns whether the key was removed. */
@@ -418,8 +513,8 @@ public final class Database {
     }
 
     /**
-     * Returns the time, in nanoseconds, at which the next key expires and {@link #tick} has work. The result is the
-     * same on every node.
+     * Returns the time, in nanoseconds, at which the next key or field expires and {@link #tick} has work. The result
+     * is the same on every node.
      */
     public long nextTick() {
         long next = Long.MAX_VALUE;
@@ -427,6 +522,9 @@ public final class Database {
             // Checking the size first avoids flushing the buffered writes of a database that has no keys with a TTL.
             if (contents != null && contents.deadlines.size() > 0 && contents.countKeysWithDeadline() > 0) {
                 next = Math.min(next, contents.deadlines.next());
+            }
+            if (contents != null && contents.countHashesWithDeadline() > 0) {
+                next = Math.min(next, contents.fieldDeadlines.next());
             }
         }
         return next;
@@ -510,6 +608,11 @@ public final class Database {
             long trackedSince) {
         public void release() {
             databases.values().forEach(DatabaseContents.CapturedContents::release);
+        }
+
+        /** Whether a field of any hash has a TTL. */
+        public boolean hasFieldDeadlines() {
+            return databases.values().stream().anyMatch(DatabaseContents.CapturedContents::hasFieldDeadlines);
         }
     }
 

@@ -14,6 +14,10 @@ public final class DatabaseContents {
 
     public final CopyOnWriteBTree keys = new CopyOnWriteBTree(this::release);
     public final ExpiryIndex deadlines = new ExpiryIndex();
+
+    /** The hashes that have a field with a TTL, ordered by the earliest deadline of their fields. */
+    final ExpiryIndex fieldDeadlines = new ExpiryIndex();
+
     final CollectionElementStore elements;
     public final KeyAccessStats accessStats = new KeyAccessStats();
     /**
@@ -56,14 +60,18 @@ public final class DatabaseContents {
         }
         byte[] old = keys.get(key);
         long before = ExpiryIndex.NONE;
+        long fieldsBefore = ExpiryIndex.NONE;
         if (old != null && keys.isMarked()) {
-            before = StoredValue.deadline(old);
-            dropElements(StoredValue.decode(old), value);
+            StoredValue replaced = StoredValue.decode(old);
+            before = replaced.deadline();
+            fieldsBefore = replaced.firstFieldDeadline();
+            dropElements(replaced, value);
         }
         if (value.kind() == StoredValue.DataType.STREAM) {
             streams.set((int) KeyHash.of(key, HASH_BITS));
         }
         deadlines.move(key, before, value.deadline());
+        fieldDeadlines.move(key, fieldsBefore, value.firstFieldDeadline());
         keys.putMarked(key, value.encode());
     }
 
@@ -71,7 +79,9 @@ public final class DatabaseContents {
     void update(byte[] key, StoredValue old, byte[] content) {
         // If the content is equal, only entries in the collection store have changed.
         if (!Arrays.equals(old.content(), content)) {
-            keys.putMarked(key, old.withContent(content).encode());
+            StoredValue value = old.withContent(content);
+            fieldDeadlines.move(key, old.firstFieldDeadline(), value.firstFieldDeadline());
+            keys.putMarked(key, value.encode());
         }
     }
 
@@ -87,14 +97,17 @@ public final class DatabaseContents {
     /** Removes a key but keeps its collection elements, which another key is about to take over. */
     void detach(byte[] key, StoredValue value) {
         deadlines.move(key, value.deadline(), ExpiryIndex.NONE);
+        fieldDeadlines.move(key, value.firstFieldDeadline(), ExpiryIndex.NONE);
         keys.remove(key);
         accessStats.remove(key);
     }
 
     /** Removes the expiry time and the elements of a marked value that has left the tree. */
     private void release(byte[] key, byte[] stored) {
-        deadlines.move(key, StoredValue.deadline(stored), ExpiryIndex.NONE);
-        dropElements(StoredValue.decode(stored), null);
+        StoredValue value = StoredValue.decode(stored);
+        deadlines.move(key, value.deadline(), ExpiryIndex.NONE);
+        fieldDeadlines.move(key, value.firstFieldDeadline(), ExpiryIndex.NONE);
+        dropElements(value, null);
     }
 
     /** Removes the elements of the old value's collection, unless the new value uses the same collection. */
@@ -108,6 +121,7 @@ public final class DatabaseContents {
     void clear() {
         keys.clear();
         deadlines.clear();
+        fieldDeadlines.clear();
         elements.clear();
         accessStats.clear();
         streams.clear();
@@ -119,11 +133,20 @@ public final class DatabaseContents {
         return deadlines.size();
     }
 
+    /** Returns the number of hashes that have a field with a TTL. */
+    public long countHashesWithDeadline() {
+        if (fieldDeadlines.size() > 0) {
+            keys.flushWrites(); // A buffered write to the key tree may replace a hash.
+        }
+        return fieldDeadlines.size();
+    }
+
     /** Estimates the memory usage of this database in bytes. The result is the same on every node. */
     long estimatedBytes() {
         // The key tree is measured first, because applying its buffered writes may free entries in the other trees.
         return keys.estimatedBytes()
                 + deadlines.estimatedBytes()
+                + fieldDeadlines.estimatedBytes()
                 + elements.estimatedBytes()
                 + accessStats.estimatedBytes();
     }
@@ -132,7 +155,8 @@ public final class DatabaseContents {
     public record CapturedContents(
             CopyOnWriteBTree.CapturedView keys,
             CopyOnWriteBTree.CapturedView elements,
-            CopyOnWriteBTree.CapturedView accessStats) {
+            CopyOnWriteBTree.CapturedView accessStats,
+            boolean hasFieldDeadlines) {
         void release() {
             keys.release();
             elements.release();
@@ -141,6 +165,7 @@ public final class DatabaseContents {
     }
 
     CapturedContents capture() {
-        return new CapturedContents(keys.capture(), elements.capture(), accessStats.capture());
+        return new CapturedContents(
+                keys.capture(), elements.capture(), accessStats.capture(), countHashesWithDeadline() > 0);
     }
 }

@@ -113,7 +113,7 @@ public final class ExpiryIndex {
         return ByteBuffer.wrap(entry).getLong();
     }
 
-    private static byte[] entry(long deadline, byte[] key) {
+    static byte[] entry(long deadline, byte[] key) {
         return ByteBuffer.allocate(Long.BYTES + key.length)
                 .putLong(deadline)
                 .put(key)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes keyspace notifications in log order. The replicated setting {@code notify-keyspace-events} selects the
- * events. Commands do not send notifications themselves: the database reports which keys a command changes, and
+ * events. Few commands send notifications themselves: the database reports which keys a command changes, and
  * {@code KeyspaceEventNames} supplies the Redis event names.
  */
 public final class KeyspaceNotifier {
@@ -103,6 +103,13 @@ public final class KeyspaceNotifier {
             run.changed.computeIfAbsent(
                     new DatabaseKey(number, ByteBuffer.wrap(key)),
                     none -> new ChangedKey(number, key, database.peek(context, key)));
+        }
+    }
+
+    /** Derives no events from the changes that the running command has made so far. The command sends its own. */
+    public void skipDerivedEvents() {
+        if (current != null) {
+            current.changed.clear();
         }
     }
 

@@ -28,12 +28,16 @@ import org.jspecify.annotations.Nullable;
  * of access tracking (64 bits); the number of {@link ReplicatedSettings} (8 bits), and the name and value of each setting in the
  * format of {@link DataOutput#writeUTF}.
  *
- * <p>A snapshot that needs no feature of version 2 is written in version 1, which the first release can read.
+ * <p>Version 3 has the same layout, but hashes may have fields with a TTL ({@link HashValue}).
+ *
+ * <p>A snapshot is written in the lowest version that can hold its data, so that earlier releases can read it.
  */
 public final class KeyspaceSnapshotFormat {
     private static final int FIRST_VERSION = 1;
-    /** The newest format version. Both version 1 and this version can be read. */
-    static final int VERSION = 2;
+    private static final int TYPES_VERSION = 2;
+
+    /** The newest format version. All earlier versions can be read too. */
+    static final int VERSION = 3;
     /** A marker in place of a string length, which announces a value with a type and a deadline. */
     private static final int MARKED = -1;
 
@@ -46,7 +50,7 @@ public final class KeyspaceSnapshotFormat {
         boolean isPlain = image.watchVersions().length == 0
                 && image.settings().equals(ReplicatedSettings.DEFAULT)
                 && image.trackedSince() == 0;
-        out.writeInt(isPlain ? FIRST_VERSION : VERSION);
+        out.writeInt(isPlain ? FIRST_VERSION : image.hasFieldDeadlines() ? VERSION : TYPES_VERSION);
         for (Map.Entry<Integer, DatabaseContents.CapturedContents> each :
                 image.databases().entrySet()) {
             DatabaseContents.CapturedContents contents = each.getValue();
@@ -129,7 +133,7 @@ public final class KeyspaceSnapshotFormat {
                 throw new IOException("entry " + i + " of the snapshot is out of order");
             }
             int length = in.readInt();
-            boolean marked = length == MARKED && version == VERSION;
+            boolean marked = length == MARKED && version >= TYPES_VERSION;
             contents.put(key, marked ? readMarked(in, contents.elements) : StoredValue.plain(readBytes(in, length)));
             last = key;
         }

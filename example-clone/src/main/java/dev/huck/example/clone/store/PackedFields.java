@@ -5,21 +5,37 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small sorted map of short fields and values in one array: the field count (8 bits), then each field and its value,
- * both preceded by their length (8 bits). Immutable.
+ * A small map of short fields and values in one array: the field count (8 bits), then each field and its value, both
+ * preceded by their length (8 bits). The fields are either sorted or in the order in which they were added, so a sorted
+ * array is valid in both forms. Immutable.
  */
 public final class PackedFields {
     /** The limits on the number and length of packed fields are the defaults of Redis. */
     static final int MAX_FIELDS = 128;
+
+    private static final int MAX_UNSORTED_FIELDS = 512;
+
+    /** The highest field count that the first byte can hold. The fields of a larger map must be counted. */
+    private static final int MAX_STORED_COUNT = 255;
 
     public static final int MAX_FIELD_BYTES = 64;
 
     static final PackedFields EMPTY = new PackedFields(new byte[1]);
 
     private final byte[] bytes;
+    private final boolean isSorted;
 
     public PackedFields(byte[] bytes) {
+        this(bytes, true);
+    }
+
+    PackedFields(byte[] bytes, boolean isSorted) {
         this.bytes = bytes;
+        this.isSorted = isSorted;
+    }
+
+    static PackedFields empty(boolean isSorted) {
+        return new PackedFields(EMPTY.bytes, isSorted);
     }
 
     byte[] bytes() {
@@ -27,7 +43,8 @@ public final class PackedFields {
     }
 
     public int size() {
-        return bytes[0] & 0xff;
+        int stored = bytes[0] & 0xff;
+        return stored < MAX_STORED_COUNT ? stored : countBefore(bytes.length);
     }
 
     /**
@@ -37,7 +54,7 @@ public final class PackedFields {
     boolean canFit(byte[] field, byte[] value) {
         return field.length <= MAX_FIELD_BYTES
                 && value.length <= MAX_FIELD_BYTES
-                && (size() < MAX_FIELDS || isAt(offsetOf(field), field));
+                && (size() < (isSorted ? MAX_FIELDS : MAX_UNSORTED_FIELDS) || isAt(offsetOf(field), field));
     }
 
     byte @Nullable [] get(byte[] field) {
@@ -69,8 +86,8 @@ public final class PackedFields {
         byte[] copy = new byte[bytes.length - (to - from) + gapBytes];
         System.arraycopy(bytes, 0, copy, 0, from);
         System.arraycopy(bytes, to, copy, from + gapBytes, bytes.length - to);
-        copy[0] += (byte) sizeDelta;
-        return new PackedFields(copy);
+        copy[0] = sizeDelta == 0 ? bytes[0] : (byte) Math.min(size() + sizeDelta, MAX_STORED_COUNT);
+        return new PackedFields(copy, isSorted);
     }
 
     private void write(int at, byte[] string) {
@@ -78,10 +95,13 @@ public final class PackedFields {
         System.arraycopy(string, 0, bytes, at + 1, string.length);
     }
 
-    /** Returns the number of fields that sort before the given field, which need not exist. */
+    /** Returns the number of fields before the given field, which need not exist. */
     int rank(byte[] field) {
+        return countBefore(offsetOf(field));
+    }
+
+    private int countBefore(int end) {
         int rank = 0;
-        int end = offsetOf(field);
         for (int at = 1; at < end; at = next(at)) {
             rank++;
         }
@@ -96,9 +116,10 @@ public final class PackedFields {
         return field(at);
     }
 
+    /** Visits the fields from {@code from} on, or all fields if they are not sorted. */
     public void visit(byte[] from, CopyOnWriteBTree.EntryVisitor visitor) {
         boolean continues = true;
-        for (int at = offsetOf(from); continues && at < bytes.length; at = next(at)) {
+        for (int at = isSorted ? offsetOf(from) : 1; continues && at < bytes.length; at = next(at)) {
             int value = value(at);
             continues = visitor.entry(field(at), false, bytes, value + 1, bytes[value]);
         }
@@ -107,14 +128,14 @@ public final class PackedFields {
     /** Returns the byte offset at which a field is stored or would be inserted. */
     private int offsetOf(byte[] field) {
         int at = 1;
-        while (at < bytes.length && compare(at, field) < 0) {
+        while (at < bytes.length && (isSorted ? compare(at, field) < 0 : !isAt(at, field))) {
             at = next(at);
         }
         return at;
     }
 
     private boolean isAt(int at, byte[] field) {
-        return at < bytes.length && compare(at, field) == 0;
+        return at < bytes.length && bytes[at] == field.length && compare(at, field) == 0;
     }
 
     private int compare(int at, byte[] field) {

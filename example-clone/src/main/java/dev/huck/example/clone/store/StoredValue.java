@@ -80,6 +80,31 @@ public final class StoredValue {
         return deadline;
     }
 
+    /** Returns the earliest deadline of a hash's fields, or {@link ExpiryIndex#NONE}. */
+    public long firstFieldDeadline() {
+        return kind == DataType.HASH ? HashValue.firstDeadline(content) : ExpiryIndex.NONE;
+    }
+
+    /** Returns the deadline at which the key ends: its own, or that of a hash's last field if that is earlier. */
+    long effectiveDeadline() {
+        return kind == DataType.HASH
+                ? earlier(deadline, HashValue.finalDeadline(content, 0, content.length))
+                : deadline;
+    }
+
+    /** Returns the {@link #effectiveDeadline()} of an encoded value without copying its content. */
+    static long effectiveDeadline(byte[] bytes, int offset, int length) {
+        long own = deadline(bytes, offset);
+        int start = start(bytes[offset]);
+        return kind(bytes[offset]) == DataType.HASH
+                ? earlier(own, HashValue.finalDeadline(bytes, offset + start, length - start))
+                : own;
+    }
+
+    private static long earlier(long one, long other) {
+        return one == ExpiryIndex.NONE || (other != ExpiryIndex.NONE && other < one) ? other : one;
+    }
+
     /**
      * Returns the bytes of the value, which must not be modified. For a collection they are either the packed elements,
      * with a non-zero first byte, or start with the collection's number in the {@link CollectionElementStore}.

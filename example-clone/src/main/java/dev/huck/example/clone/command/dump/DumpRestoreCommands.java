@@ -61,8 +61,8 @@ public final class DumpRestoreCommands {
         // The output buffer doubles as it grows, and is copied at the end.
         database.memoryGuard().checkTemporary(3 * database.estimatedBytes(value));
         try {
-            reply.bulk(DumpPayload.of(out -> {
-                out.writeByte(RdbValueWriter.type(value.kind()));
+            reply.bulk(DumpPayload.of(value.firstFieldDeadline() != ExpiryIndex.NONE, out -> {
+                out.writeByte(RdbValueWriter.type(value));
                 RdbValueWriter.write(value, database.elements().entries(), out);
             }));
         } catch (UncheckedIOException e) {
@@ -113,7 +113,7 @@ public final class DumpRestoreCommands {
         long now = ExpiryIndex.now(context);
         long deadline =
                 ttl == 0 ? ExpiryIndex.NONE : options.isAbsolute ? ttl : now + Math.min(ttl, Long.MAX_VALUE - now);
-        RestoredValueBuilder builder = new RestoredValueBuilder(database.elements());
+        RestoredValueBuilder builder = new RestoredValueBuilder(context, database.elements());
         long before = database.estimatedBytes();
         StoredValue value = read(command.bytes(2), builder).withDeadline(deadline);
         try {

@@ -182,14 +182,14 @@ public final class RdbSyncCommand {
     }
 
     static void write(CapturedDump image, OutputStream bytes) {
-        RdbFile.RdbFileWriter file = new RdbFile.RdbFileWriter(bytes);
+        RdbFile.RdbFileWriter file = new RdbFile.RdbFileWriter(bytes, image.data.hasFieldDeadlines());
         image.libraries.forEach(file::library);
         image.data.databases().forEach((number, contents) -> contents.keys()
                 .visit(new byte[0], (key, marked, stored, offset, length) -> {
                     byte[] own = Arrays.copyOfRange(stored, offset, offset + length);
                     StoredValue value = marked ? StoredValue.decode(own) : StoredValue.plain(own);
                     long deadline = value.deadline() == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : value.deadline();
-                    RdbOutput out = file.key(number, key, deadline, RdbValueWriter.type(value.kind()));
+                    RdbOutput out = file.key(number, key, deadline, RdbValueWriter.type(value));
                     RdbValueWriter.write(value, contents.elements(), out);
                     return true;
                 }));

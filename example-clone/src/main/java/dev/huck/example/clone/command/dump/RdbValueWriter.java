@@ -7,6 +7,8 @@ import dev.huck.example.clone.rdb.RdbOutput;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
 import dev.huck.example.clone.store.CollectionElementStore;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.ListChunk;
 import dev.huck.example.clone.store.ListHeader;
 import dev.huck.example.clone.store.PackedFields;
@@ -17,11 +19,11 @@ import java.util.Arrays;
 final class RdbValueWriter {
     private RdbValueWriter() {}
 
-    static int type(StoredValue.DataType kind) {
-        return switch (kind) {
+    static int type(StoredValue value) {
+        return switch (value.kind()) {
             case STRING -> RdbType.STRING;
             case LIST -> RdbType.LIST;
-            case HASH -> RdbType.HASH;
+            case HASH -> value.firstFieldDeadline() == ExpiryIndex.NONE ? RdbType.HASH : RdbType.EXPIRING_HASH;
             case SET -> RdbType.SET;
             case ZSET -> RdbType.ZSET;
             case STREAM -> RdbType.STREAM;
@@ -42,18 +44,34 @@ final class RdbValueWriter {
                 CollectionElementStore.visit(
                         elements, value.collection(), ListChunk.elementVisitor(0, size, out::string));
             }
-            case HASH, SET, ZSET -> fields(value, elements, out);
+            case HASH -> hash(value, elements, out);
+            case SET, ZSET -> fields(value, elements, out);
             case STREAM -> RdbStreamWriter.write(RdbStreamConverter.load(value, elements), out);
         }
+    }
+
+    private static void hash(StoredValue hash, ReadableBTree elements, RdbOutput out) {
+        long first = hash.firstFieldDeadline();
+        if (first != ExpiryIndex.NONE) {
+            out.time(first);
+        }
+        out.number(HashValue.storedSize(hash, elements));
+        HashValue.visitStored(hash, elements, (field, marked, bytes, offset, length) -> {
+            if (first != ExpiryIndex.NONE) {
+                long deadline = HashValue.storedDeadline(hash, elements, field);
+                out.number(deadline == ExpiryIndex.NONE ? 0 : deadline - first + 1);
+            }
+            out.string(field);
+            out.string(bytes, offset, length);
+            return true;
+        });
     }
 
     private static void fields(StoredValue value, ReadableBTree elements, RdbOutput out) {
         StoredValue.DataType kind = value.kind();
         CopyOnWriteBTree.EntryVisitor writer = (field, marked, bytes, offset, length) -> {
             out.string(field);
-            if (kind == StoredValue.DataType.HASH) {
-                out.string(bytes, offset, length);
-            } else if (kind == StoredValue.DataType.ZSET) {
+            if (kind == StoredValue.DataType.ZSET) {
                 out.score(ScoreCodec.decode(bytes, offset));
             }
             return true;

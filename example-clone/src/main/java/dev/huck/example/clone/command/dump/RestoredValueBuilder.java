@@ -6,9 +6,12 @@ import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbValueSink;
 import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.ListValue;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.raft.api.WriteContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +24,16 @@ final class RestoredValueBuilder implements RdbValueSink {
     private final CollectionElementStore elements;
     private final CollectionFieldMap fields;
     private final SortedSetValue members;
+    private final HashValue hash;
+    private final boolean acceptsExpiringFields;
     private @Nullable ListValue list;
     private StoredValue.@Nullable DataType kind;
     /** The content of the value, if it is a string or a stream. */
     private byte[] content = NOTHING;
 
-    RestoredValueBuilder(CollectionElementStore elements) {
+    RestoredValueBuilder(WriteContext context, CollectionElementStore elements) {
+        hash = new HashValue(context, elements, null);
+        acceptsExpiringFields = !CommandVersionGate.isBeforeRedis74(context);
         this.elements = elements;
         fields = CollectionFieldMap.create(elements);
         members = new SortedSetValue(elements, fields);
@@ -56,7 +63,20 @@ final class RestoredValueBuilder implements RdbValueSink {
     @Override
     public void field(byte[] field, byte[] value) throws RdbException {
         kind = StoredValue.DataType.HASH;
-        checkNew(fields.put(field, value));
+        if (hash.isExpired(field) || !hash.put(field, value)) {
+            throw duplicate();
+        }
+    }
+
+    @Override
+    public void expiringField(byte[] field, byte[] value, long deadline) throws RdbException {
+        field(field, value);
+        hash.setDeadline(field, Math.min(deadline, HashValue.MAX_DEADLINE));
+    }
+
+    @Override
+    public boolean acceptsExpiringFields() {
+        return acceptsExpiringFields;
     }
 
     @Override
@@ -68,8 +88,12 @@ final class RestoredValueBuilder implements RdbValueSink {
 
     private static void checkNew(@Nullable Object old) throws RdbException {
         if (old != null) {
-            throw RdbException.damaged("a duplicate element");
+            throw duplicate();
         }
+    }
+
+    private static RdbException duplicate() {
+        return RdbException.damaged("a duplicate element");
     }
 
     @Override
@@ -86,6 +110,9 @@ final class RestoredValueBuilder implements RdbValueSink {
     }
 
     private StoredValue value(StoredValue.DataType of) {
+        if (of == StoredValue.DataType.HASH) {
+            return new StoredValue(of, ExpiryIndex.NONE, hash.content());
+        }
         return new StoredValue(
                 of, ExpiryIndex.NONE, list != null ? list.content() : fields.size() > 0 ? fields.content() : content);
     }

@@ -7,8 +7,8 @@ import dev.huck.example.clone.command.string.CounterCommands;
 import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.support.RandomSampler;
 import dev.huck.example.clone.command.support.ReplyHelpers;
-import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -18,12 +18,10 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.nio.charset.StandardCharsets;
 
 /** Commands for hashes: maps of fields to values. */
 public final class HashCommands {
-    private static final StoredValue.DataType KIND = StoredValue.DataType.HASH;
-    private static final byte[] FIRST = {};
-
     private final Database database;
 
     public HashCommands(Database database) {
@@ -38,6 +36,10 @@ public final class HashCommands {
                 "hdel", atLeast(2), this::hdel, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .flags("fast")
                         .help("Removes fields and returns how many there were.", "key", "field ..."));
+        table.write("hgetdel", atLeast(4), this::hgetdel, spec -> spec.keys(
+                        KeySpec.at(1).access("RW", "access", "delete"))
+                .flags("fast")
+                .help("Removes fields and returns their values.", "key", "FIELDS numfields", "field ..."));
         table.read("hget", arity(2), this::hget, spec -> spec.keys(1, 1, 1)
                 .flags("fast")
                 .help("Returns the value of a field.", "key", "field"));
@@ -110,12 +112,12 @@ public final class HashCommands {
     private long set(WriteContext context, Command command) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        CollectionFieldMap hash = database.fields(old, KIND);
+        HashValue hash = database.hash(context, old);
         long added = 0;
         for (int i = 1; i < command.count(); i += 2) {
-            added += hash.put(command.bytes(i), command.bytes(i + 1)) == null ? 1 : 0;
+            added += hash.put(command.bytes(i), command.bytes(i + 1)) ? 1 : 0;
         }
-        database.store(context, key, old, KIND, hash);
+        database.store(context, key, old, hash);
         return added;
     }
 
@@ -125,12 +127,12 @@ public final class HashCommands {
     }
 
     private void hsetnx(WriteContext context, Command command, Reply reply) {
-        boolean isNew = database.fields(context, command.bytes(0), KIND).get(command.bytes(1)) == null;
+        boolean isNew = database.hash(context, command.bytes(0)).get(command.bytes(1)) == null;
         reply.integer(isNew ? set(context, command) : 0);
     }
 
     private void hincrby(WriteContext context, Command command, Reply reply) {
-        byte[] digits = database.fields(context, command.bytes(0), KIND).get(command.bytes(1));
+        byte[] digits = database.hash(context, command.bytes(0)).get(command.bytes(1));
         long value;
         try {
             value = digits == null ? 0 : Integers.parse(digits, 0, digits.length);
@@ -143,7 +145,7 @@ public final class HashCommands {
     }
 
     private void hincrbyfloat(WriteContext context, Command command, Reply reply) {
-        byte[] digits = database.fields(context, command.bytes(0), KIND).get(command.bytes(1));
+        byte[] digits = database.hash(context, command.bytes(0)).get(command.bytes(1));
         LongDouble value;
         try {
             value = digits == null ? LongDouble.ZERO : LongDouble.parse(digits);
@@ -164,30 +166,48 @@ public final class HashCommands {
     }
 
     private void replace(WriteContext context, Command command, String number) {
-        set(context, Command.of("hset", command.bytes(0), command.bytes(1), number));
+        StoredValue old = database.find(context, command.bytes(0));
+        HashValue hash = database.hash(context, old);
+        hash.putKeepingDeadline(command.bytes(1), number.getBytes(StandardCharsets.US_ASCII));
+        database.store(context, command.bytes(0), old, hash);
     }
 
     private void hdel(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
-        CollectionFieldMap hash = database.fields(old, KIND);
+        HashValue hash = database.hash(context, old);
         long removed = 0;
         for (int i = 1; i < command.count(); i++) {
             removed += hash.remove(command.bytes(i)) == null ? 0 : 1;
         }
         if (removed > 0) {
-            database.store(context, key, old, KIND, hash);
+            database.store(context, key, old, hash);
         }
         reply.integer(removed);
     }
 
+    private void hgetdel(WriteContext context, Command command, Reply reply) {
+        StoredValue old = database.find(context, command.bytes(0));
+        HashValue hash = database.hash(context, old);
+        HashFieldArguments arguments = HashFieldArguments.withoutOptions(command);
+        boolean isChanged = false;
+        reply.array(arguments.count());
+        for (int i = 0; i < arguments.count(); i++) {
+            byte[] value = hash.remove(arguments.field(i));
+            ReplyHelpers.bulkOrNil(reply, value);
+            isChanged |= value != null;
+        }
+        if (isChanged) {
+            database.store(context, command.bytes(0), old, hash);
+        }
+    }
+
     private void hget(ReadContext context, Command command, Reply reply) {
-        ReplyHelpers.bulkOrNil(
-                reply, database.fields(context, command.bytes(0), KIND).get(command.bytes(1)));
+        ReplyHelpers.bulkOrNil(reply, database.hash(context, command.bytes(0)).get(command.bytes(1)));
     }
 
     private void hmget(ReadContext context, Command command, Reply reply) {
-        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
+        HashValue hash = database.hash(context, command.bytes(0));
         reply.array(command.count() - 1);
         for (int i = 1; i < command.count(); i++) {
             ReplyHelpers.bulkOrNil(reply, hash.get(command.bytes(i)));
@@ -195,23 +215,23 @@ public final class HashCommands {
     }
 
     private void hexists(ReadContext context, Command command, Reply reply) {
-        byte[] value = database.fields(context, command.bytes(0), KIND).get(command.bytes(1));
+        byte[] value = database.hash(context, command.bytes(0)).get(command.bytes(1));
         reply.integer(value == null ? 0 : 1);
     }
 
     private void hstrlen(ReadContext context, Command command, Reply reply) {
-        byte[] value = database.fields(context, command.bytes(0), KIND).get(command.bytes(1));
+        byte[] value = database.hash(context, command.bytes(0)).get(command.bytes(1));
         reply.integer(value == null ? 0 : value.length);
     }
 
     private void hlen(ReadContext context, Command command, Reply reply) {
-        reply.integer(database.fields(context, command.bytes(0), KIND).size());
+        reply.integer(database.hash(context, command.bytes(0)).size());
     }
 
     private void hgetall(ReadContext context, Command command, Reply reply) {
-        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
+        HashValue hash = database.hash(context, command.bytes(0));
         reply.map((int) hash.size());
-        hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
+        hash.visit((field, marked, bytes, offset, length) -> {
             reply.bulk(field);
             reply.bulk(bytes, offset, length);
             return true;
@@ -219,31 +239,32 @@ public final class HashCommands {
     }
 
     private void hkeys(ReadContext context, Command command, Reply reply) {
-        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
+        HashValue hash = database.hash(context, command.bytes(0));
         reply.array((int) hash.size());
-        hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
+        hash.visit((field, marked, bytes, offset, length) -> {
             reply.bulk(field);
             return true;
         });
     }
 
     private void hvals(ReadContext context, Command command, Reply reply) {
-        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
+        HashValue hash = database.hash(context, command.bytes(0));
         reply.array((int) hash.size());
-        hash.visit(FIRST, (field, marked, bytes, offset, length) -> {
+        hash.visit((field, marked, bytes, offset, length) -> {
             reply.bulk(bytes, offset, length);
             return true;
         });
     }
 
     private void hrandfield(ReadContext context, Command command, Reply reply) {
-        CollectionFieldMap hash = database.fields(context, command.bytes(0), KIND);
+        HashValue hash = database.hash(context, command.bytes(0));
         RandomSampler.write(
                 context,
                 command,
                 reply,
                 database.memoryGuard(),
-                hash,
+                hash.size(),
+                hash.fieldsByPosition(),
                 field -> ReplyHelpers.bulkOrNil(reply, hash.get(field)));
     }
 }

@@ -41,6 +41,7 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
             Map.entry("sort", "sortstore"),
             Map.entry("hmset", "hset"),
             Map.entry("hsetnx", "hset"),
+            Map.entry("hgetdel", "hdel"),
             Map.entry("zincrby", "zincr"),
             Map.entry("bzpopmin", "zpopmin"),
             Map.entry("bzpopmax", "zpopmax"),

@@ -96,11 +96,18 @@ public final class ObjectCommands {
         return switch (value.kind()) {
             case STRING -> encoding(content);
             case LIST -> "quicklist";
-            case HASH -> fitsListpack(content, 512) ? "listpack" : "hashtable";
-            case SET -> fitsIntset(content) ? "intset" : "hashtable";
-            case ZSET -> fitsListpack(content, 128) ? "listpack" : "skiplist";
+            case HASH -> hashEncoding(value);
+            case SET -> fitsIntset(value) ? "intset" : "hashtable";
+            case ZSET -> fitsListpack(value, 128) ? "listpack" : "skiplist";
             case STREAM -> "stream";
         };
+    }
+
+    private String hashEncoding(StoredValue hash) {
+        if (!fitsListpack(hash, 512)) {
+            return "hashtable";
+        }
+        return hash.firstFieldDeadline() == ExpiryIndex.NONE ? "listpack" : "listpackex";
     }
 
     private static String encoding(byte[] string) {
@@ -120,20 +127,20 @@ public final class ObjectCommands {
      * Whether the collection has at most the given number of fields, and all its fields and values are short enough for
      * a listpack.
      */
-    private boolean fitsListpack(byte[] content, int maxFields) {
+    private boolean fitsListpack(StoredValue value, int maxFields) {
         return allFieldsMatch(
-                content,
+                value,
                 maxFields,
                 (field, marked, bytes, offset, length) ->
                         field.length <= PackedFields.MAX_FIELD_BYTES && length <= PackedFields.MAX_FIELD_BYTES);
     }
 
-    private boolean fitsIntset(byte[] content) {
-        return allFieldsMatch(content, 512, (member, marked, bytes, offset, length) -> isInteger(member));
+    private boolean fitsIntset(StoredValue value) {
+        return allFieldsMatch(value, 512, (member, marked, bytes, offset, length) -> isInteger(member));
     }
 
-    private boolean allFieldsMatch(byte[] content, int maxFields, CopyOnWriteBTree.EntryVisitor condition) {
-        CollectionFieldMap fields = CollectionFieldMap.of(database.elements(), content);
+    private boolean allFieldsMatch(StoredValue value, int maxFields, CopyOnWriteBTree.EntryVisitor condition) {
+        CollectionFieldMap fields = database.fields(value, value.kind());
         boolean[] all = {fields.size() <= maxFields};
         if (all[0]) {
             fields.visit(new byte[0], (field, marked, bytes, offset, length) -> {

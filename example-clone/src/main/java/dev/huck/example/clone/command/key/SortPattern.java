@@ -62,7 +62,7 @@ final class SortPattern {
         if (end < pattern.length) {
             byte[] field = Arrays.copyOfRange(pattern, end + 2, pattern.length);
             return value.kind() == StoredValue.DataType.HASH
-                    ? database.fields(value, StoredValue.DataType.HASH).get(field)
+                    ? database.hash(context, value).get(field)
                     : null;
         }
         return value.kind() == StoredValue.DataType.STRING ? value.content() : null;

@@ -59,7 +59,13 @@ public enum ExpiryOption {
         return deadline(amount, now, command);
     }
 
-    private static CommandException invalid(String command) {
+    /** Converts an absolute expiry time in milliseconds to this option's unit. The result is never negative. */
+    public long amountRoundedUp(long deadline, long now) {
+        return (Math.max(0, deadline - (isRelative ? now : 0)) + unit - 1) / unit;
+    }
+
+    /** Returns the error for an expiry time that is out of range. */
+    public static CommandException invalid(String command) {
         return new CommandException("ERR invalid expire time in '" + command + "' command");
     }
 }

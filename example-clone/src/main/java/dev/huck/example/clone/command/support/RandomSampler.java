@@ -9,6 +9,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
@@ -58,10 +59,25 @@ public final class RandomSampler {
             CommandHeapGuard memoryGuard,
             CollectionFieldMap fields,
             Consumer<byte[]> value) {
+        write(context, command, reply, memoryGuard, fields.size(), fields::nth, value);
+    }
+
+    /**
+     * Replies with random fields of any collection.
+     *
+     * @param nth returns the field at a zero-based position
+     */
+    public static void write(
+            ReadContext context,
+            Command command,
+            Reply reply,
+            CommandHeapGuard memoryGuard,
+            long size,
+            LongFunction<byte[]> nth,
+            Consumer<byte[]> value) {
         RandomGenerator random = Database.random(context);
-        long size = fields.size();
         if (command.count() == 1) {
-            ReplyHelpers.bulkOrNil(reply, size == 0 ? null : fields.nth(random.nextLong(size)));
+            ReplyHelpers.bulkOrNil(reply, size == 0 ? null : nth.apply(random.nextLong(size)));
             return;
         }
         long count = size == 0 ? 0 : count(command);
@@ -74,7 +90,7 @@ public final class RandomSampler {
             reply.array(picked);
         }
         positions.forEach(position -> {
-            byte[] field = fields.nth(position);
+            byte[] field = nth.apply(position);
             if (withValues) {
                 reply.pair();
             }
