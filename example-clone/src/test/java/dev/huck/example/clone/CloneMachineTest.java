@@ -164,7 +164,7 @@ class CloneMachineTest {
         byte[] later = ByteBuffer.allocate(12).putInt(7).array();
         IOException refusal = assertThrows(IOException.class, () -> restore(later));
         assertEquals(
-                "a snapshot of format 7; this version of the clone reads up to 2: install the one"
+                "a snapshot of format 7; this version of the clone reads up to 3: install the one"
                         + " that wrote it, or a newer one",
                 refusal.getMessage());
     }
@@ -210,7 +210,7 @@ class CloneMachineTest {
     void infoCountsKeysAsRedisDoes() {
         assertEquals(Map.of(), machine.info().get("Keyspace"));
         node.send("MSET", "a", 1, "b", 2);
-        assertEquals(Map.of("db0", "keys=2,expires=0,avg_ttl=0"), machine.info().get("Keyspace"));
+        assertEquals(Map.of("db0", "keys=2,expires=0,avg_ttl=0,subexpiry=0"), machine.info().get("Keyspace"));
         assertEquals(Map.of("rdb_changes_since_last_save", "2"), machine.info().get("Persistence"));
     }
 

@@ -34,20 +34,33 @@ final class ClonePlantedBugs {
                 reply));
     }
 
+    /** Plants a bug: keys expire by the time in the log, but hash fields by each node's clock. */
+    static Supplier<Machine> expiresFieldsByItsOwnClock() {
+        return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
+                with(
+                        WriteContext.class,
+                        context,
+                        "isPast",
+                        (real, arguments) -> real.isPast(
+                                (long) arguments[0] - (isCalledBy(".HashValue") ? node % 5 * CLOCK_SKEW_NANOS : 0))),
+                command,
+                reply));
+    }
+
     static Supplier<Machine> showsScriptsItsOwnClock() {
         return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
                         WriteContext.class,
                         context,
                         "nanos",
-                        (real, none) -> real.nanos() + (isInScript() ? node * CLOCK_SKEW_NANOS : 0)),
+                        (real, none) -> real.nanos() + (isCalledBy(".TransactionBuiltins") ? node * CLOCK_SKEW_NANOS : 0)),
                 command,
                 reply));
     }
 
-    private static boolean isInScript() {
+    private static boolean isCalledBy(String classNameSuffix) {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".TransactionBuiltins")));
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(classNameSuffix)));
     }
 
     static Supplier<Machine> evictsWithLocalRandomness() {

@@ -197,6 +197,8 @@ class CloneStormTest {
             return Command.of("EVAL", NONDETERMINISTIC_SCRIPT, 1, "uncertain");
         } else if (choice == 10) {
             return Command.of("PSETEX", "a", random.nextInt(1, 200), 0);
+        } else if (choice == 11 || choice == 12) {
+            return Command.of("HSETEX", "hash0", "FNX", "PX", random.nextInt(1, 200), "FIELDS", 1, choice, 0);
         } else if (choice > 8) {
             return commands.next();
         }
@@ -223,6 +225,11 @@ class CloneStormTest {
     @Test
     void simulationDetectsExpiryByEachNodesLocalClock() {
         assertNodesDiffer(ClonePlantedBugs.expiresByItsOwnClock());
+    }
+
+    @Test
+    void simulationDetectsHashFieldThatExpiresByEachNodesLocalClock() {
+        assertNodesDiffer(ClonePlantedBugs.expiresFieldsByItsOwnClock());
     }
 
     @Test

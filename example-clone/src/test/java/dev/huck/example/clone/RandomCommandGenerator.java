@@ -165,6 +165,12 @@ final class RandomCommandGenerator {
         return isRare && random.nextInt(20) != 0 ? next() : command(spec);
     }
 
+    Command nextHashCommand() {
+        List<CommandSpec> ofHashes =
+                specs.stream().filter(spec -> spec.group().equals("hash")).toList();
+        return command(ofHashes.get(random.nextInt(ofHashes.size())));
+    }
+
     /** Returns a stream or geo command. These commands have their own generators. */
     Command nextStreamOrGeoCommand() {
         String line = random.nextInt(4) == 0 ? geo.next() : streams.next();
@@ -197,6 +203,10 @@ final class RandomCommandGenerator {
         if (spec.name().startsWith("sort") && words.contains("BY")) {
             // Use a list, because a set has no defined order for elements with equal weights.
             words.set(0, "list" + random.nextInt(3));
+        }
+        int fields = words.indexOf("FIELDS");
+        if (fields > 0 && random.nextInt(20) > 0) {
+            words.set(fields + 1, "" + (words.size() - fields - 2) / (spec.name().equals("hsetex") ? 2 : 1));
         }
         int weights = words.indexOf("WEIGHTS");
         if (weights > 0 && random.nextInt(10) > 0) { // Generate exactly one weight for each key.
@@ -263,7 +273,7 @@ final class RandomCommandGenerator {
             case "min", "max" -> any(spec.name().contains("lex") ? LEX_BOUNDS : BOUNDS);
             case "from", "to" -> ""; // The bound is filled in later, because it depends on the options that follow.
             case "weight" -> any("1", "2", "-1", "0", "0.5", "1", "2", "inf", "x");
-            case "numkeys" -> any("1", "1", "2", "0", "-1", "x");
+            case "numkeys", "numfields" -> any("1", "1", "2", "0", "-1", "x");
             case "limit", "rank", "len" -> any("0", "1", "2", "3", "-1", "x");
             case "pattern" -> text("ab*?[]^-\\\u00e9", 6);
             case "value", "element", "increment", "decrement" -> any(TEXTS);

@@ -47,8 +47,8 @@ class RdbFileTest {
         assertEquals("it is damaged: its checksum is wrong", refusal("'REDIS0010' ff 0100000000000000"));
         assertEquals("Huck can't keep database 16: it has 16", refusal("'REDIS0010' fe 10"));
         assertEquals(
-                "Huck can't keep a hash whose fields expire: send HPERSIST for them to the source (key 'h' of database 2)",
-                refusal("'REDIS0012' fe 02 18 01'h'"));
+                "it is damaged: a field with an invalid expiry time (key 'h' of database 2)",
+                refusal("'VALKEY080' fe 02 16 01'h' 01 01'f' 01'v' feffffffffffffff"));
         assertTrue(refusal("'REDIS0014' 1c 01'a'").contains("can't keep an array"));
         assertTrue(refusal("'REDIS0014' 1b 01's' 00 00 0000 0000 0000 00 01 01'g' 0000 00 00 00 01")
                 .contains("XNACK"));
@@ -104,6 +104,11 @@ class RdbFileTest {
 
             @Override
             public void field(byte[] field, byte[] value) {}
+
+            @Override
+            public void expiringField(byte[] field, byte[] value, long deadline) {
+                field(field, value);
+            }
 
             @Override
             public void scored(byte[] member, double score) {}

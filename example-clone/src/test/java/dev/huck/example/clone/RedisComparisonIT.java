@@ -51,10 +51,14 @@ class RedisComparisonIT {
     /** The commands whose replies are normalized before they are compared. */
     private static final Set<String> LOOSELY_COMPARED = Set.of(
             "expiretime",
+            "hexpiretime",
             "hgetall",
             "hkeys",
+            "hpexpiretime",
+            "hpttl",
             "hrandfield",
             "hscan",
+            "httl",
             "hvals",
             "keys",
             "pexpiretime",
@@ -113,6 +117,26 @@ class RedisComparisonIT {
     @Test
     void streamAndGeoCommandsGetTheSameRepliesAsInRedis() throws Exception {
         compare(RandomCommandGenerator::nextStreamOrGeoCommand, COMMANDS / 3);
+    }
+
+    @Test
+    void hashCommandsGetTheSameRepliesAsInRedis() throws Exception {
+        compare(RandomCommandGenerator::nextHashCommand, COMMANDS / 6);
+    }
+
+    /** The order is compared without TTLs, because Redis sorts the fields of a small hash by their TTL. */
+    @Test
+    void smallHashListsItsFieldsInTheSameOrderAsInRedis() throws Exception {
+        SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
+        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
+        for (int i = 0; i < 2_000; i++) {
+            String field = "f" + random.nextInt(512);
+            Command change = random.nextInt(5) == 0 ? Command.of("HDEL", "h", field) : Command.of("HSET", "h", field, i);
+            Command read = i % 100 == 0 ? Command.of("HGETALL", "h") : Command.of("HLEN", "h");
+            for (Command command : List.of(change, read)) {
+                assertEquals(redis.ask(command).resp2Tokens(), node.ask(command).resp2Tokens());
+            }
+        }
     }
 
     private void compare(Function<RandomCommandGenerator, Command> source, int count) throws Exception {
@@ -260,6 +284,8 @@ class RedisComparisonIT {
             case "lpos" -> RandomCommandGenerator.spelled(command).contains("'RANK' '" + Long.MIN_VALUE);
             // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
             case "sort", "sort_ro" -> words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
+            // Two equal TTLs that are set within one millisecond give the same deadline, and otherwise a later one.
+            case "hexpire", "hpexpire" -> !Collections.disjoint(words(command), List.of("GT", "LT"));
             default -> false;
         };
     }
@@ -348,7 +374,7 @@ class RedisComparisonIT {
             case "hscan", "sscan", "zscan" ->
                 command.count() > 1 && !command.is(1, "0")
                         ? reply.subList(0, 1)
-                        : command.name().equals("sscan")
+                        : command.name().equals("sscan") || words(command).contains("NOVALUES")
                                 ? reply.stream().sorted().toList()
                                 : pairs(reply, 3);
             case "spop", "srandmember", "hrandfield", "zrandmember" ->
@@ -389,14 +415,17 @@ class RedisComparisonIT {
      * seconds may pass in between.
      */
     private static boolean isNearlySameTime(Command command, List<String> theirs, List<String> ours) {
-        if (!command.name().matches("p?(ttl|expiretime)")
-                || !theirs.get(0).matches(":\\d+")
-                || !ours.get(0).matches(":\\d+")) {
-            return false;
+        long tolerance = command.name().matches("h?p.*") ? 5_000 : 5;
+        return command.name().matches("h?p?(ttl|expiretime)")
+                && theirs.size() == ours.size()
+                && IntStream.range(0, ours.size()).allMatch(i -> isNear(theirs.get(i), ours.get(i), tolerance));
+    }
+
+    private static boolean isNear(String theirs, String ours, long tolerance) {
+        if (!theirs.matches(":\\d+") || !ours.matches(":\\d+")) {
+            return theirs.equals(ours);
         }
-        long difference = Long.parseLong(theirs.get(0).substring(1))
-                - Long.parseLong(ours.get(0).substring(1));
-        return Math.abs(difference) <= (command.name().startsWith("p") ? 5_000 : 5);
+        return Math.abs(Long.parseLong(theirs.substring(1)) - Long.parseLong(ours.substring(1))) <= tolerance;
     }
 
     @Test

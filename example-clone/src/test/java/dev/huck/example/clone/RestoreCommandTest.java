@@ -45,6 +45,7 @@ class RestoreCommandTest {
 
     @Test
     void restoreErrorNamesTheUnsupportedDataType() {
+        node.version(3);
         assertEquals(
                 new Result.Error(
                         "ERR Huck can't keep a hash whose fields expire: send HPERSIST for them to the source"),

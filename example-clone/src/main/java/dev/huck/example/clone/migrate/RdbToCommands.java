@@ -167,11 +167,6 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     }
 
     @Override
-    public boolean acceptsExpiringFields() {
-        return true;
-    }
-
-    @Override
     public void scored(byte[] member, double score) throws IOException {
         String text = Double.isInfinite(score)
                 ? (score > 0 ? "inf" : "-inf")

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -32,6 +33,9 @@ final class RedisImportSession {
     private long step;
     /** Whether later steps may have been applied as well. */
     private boolean isInDoubt;
+
+    /** The command version of the cluster when this run sent its first step; 0 until then. */
+    private long commandVersion;
 
     RedisImportSession(MigrationTargetClient cluster) {
         this.cluster = cluster;
@@ -108,11 +112,15 @@ final class RedisImportSession {
     }
 
     private void send(List<CommandBatch> batches) throws IOException {
+        if (commandVersion == 0) {
+            commandVersion = fetchStatus().commandVersion();
+        }
+        boolean isOldCluster = commandVersion != 0 && commandVersion < CommandVersionGate.REDIS_7_4_VERSION;
         int piece = cluster.maxCommand() - STEP_OVERHEAD_BYTES;
         List<Command> commands = new ArrayList<>();
         long number = step;
         for (CommandBatch batch : batches) {
-            byte[] all = batch.commands();
+            byte[] all = isOldCluster ? HashFieldExpiryDowngrade.of(batch.commands()) : batch.commands();
             RedisReplicationPosition position = batch.position();
             String note = position == null ? "" : position.toNote();
             number++;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,15 @@ import org.jspecify.annotations.Nullable;
  *     followed Redis
  * @param failure the reason why the import can't continue; empty if it can continue
  * @param hasData whether the cluster has any keys or functions
+ * @param commandVersion the command version of the cluster; 0 if the node does not know it yet
  */
 record RedisImportStatus(
-        String run, long step, @Nullable RedisReplicationPosition position, String failure, boolean hasData) {
+        String run,
+        long step,
+        @Nullable RedisReplicationPosition position,
+        String failure,
+        boolean hasData,
+        long commandVersion) {
     static RedisImportStatus of(Result reply) {
         List<Result> map = ((Result.Array) reply).elements();
         return new RedisImportStatus(
@@ -23,7 +30,9 @@ record RedisImportStatus(
                 map.get(3).asLong(),
                 RedisReplicationPosition.of(map.get(5).asString()),
                 map.get(7).asString(),
-                map.get(9).asLong() != 0);
+                map.get(9).asLong() != 0,
+                // The releases that do not report the command version have none above this one.
+                map.size() > 11 ? map.get(11).asLong() : CommandVersionGate.SCRIPTS_VERSION);
     }
 
     boolean isImporting() {

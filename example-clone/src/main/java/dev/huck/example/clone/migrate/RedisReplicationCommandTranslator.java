@@ -66,24 +66,27 @@ final class RedisReplicationCommandTranslator {
     }
 
     /**
-     * Translates {@code HSETEX}, which Redis 8 also sends for {@code HINCRBYFLOAT}. No field has a TTL to keep, because
-     * the first field TTL would have stopped the copy.
+     * Translates {@code HSETEX} into {@code HSET} if it has no TTL option. Otherwise drops its conditions, and puts the
+     * TTL option before the fields.
      */
     private static Command setFields(Command set) {
         List<byte[]> words = words(set, 0, 1);
+        List<byte[]> fields = new ArrayList<>();
         int at = 1;
         while (at < set.count()) {
             if (set.is(at, "fields")) {
                 int end = at + 2 + 2 * (int) set.integer(at + 1);
-                words.addAll(words(set, at + 2, end));
+                fields.addAll(words(set, at, end));
                 at = end;
-            } else if (set.is(at, "keepttl") || isOneOf(CONDITIONS, set, at)) {
+            } else if (isOneOf(CONDITIONS, set, at)) {
                 at++;
             } else {
-                return set;
+                words.add(set.bytes(at++));
             }
         }
-        return Command.of("hset", words.toArray());
+        boolean hasTtlOption = words.size() > 1;
+        words.addAll(hasTtlOption ? fields : fields.subList(2, fields.size()));
+        return Command.of(hasTtlOption ? "hsetex" : "hset", words.toArray());
     }
 
     private static Command deleteEntries(Command delete) {

@@ -20,13 +20,11 @@ public interface RdbValueSink {
     void field(byte[] field, byte[] value) throws IOException;
 
     /** Receives a field of a hash that has a TTL. The deadline is a positive Unix time in milliseconds. */
-    default void expiringField(byte[] field, byte[] value, long deadline) throws IOException {
-        throw RdbException.unsupported("a hash whose fields expire");
-    }
+    void expiringField(byte[] field, byte[] value, long deadline) throws IOException;
 
     /** Whether hashes with field TTLs are read. If not, they are refused with the error of the earlier releases. */
     default boolean acceptsExpiringFields() {
-        return false;
+        return true;
     }
 
     /** Receives a member of a sorted set, with a score that is never NaN. */

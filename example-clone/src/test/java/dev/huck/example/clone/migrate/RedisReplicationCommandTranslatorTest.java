@@ -20,7 +20,9 @@ class RedisReplicationCommandTranslatorTest {
                 "set ifeq ifeq                            | set ifeq ifeq",
                 "set k v IFEQ old KEEPTTL                 | set k v KEEPTTL",
                 "msetex 2 a 1 nx 2 XX PXAT 5              | set a 1 PXAT 5; set nx 2 PXAT 5",
-                "hsetex h FNX FIELDS 1 fields 1 KEEPTTL   | hset h fields 1",
+                "hsetex h FNX FIELDS 1 fields 1 KEEPTTL   | hsetex h KEEPTTL FIELDS 1 fields 1",
+                "hsetex h NX FNX FIELDS 1 f v             | hset h f v",
+                "hsetex h FIELDS 1 f v FXX PXAT 5         | hsetex h PXAT 5 FIELDS 1 f v",
                 "hgetdel h FIELDS 2 a b                   | hdel h a b",
                 "xadd s MAXLEN = 2 LIMIT 9 1-1 limit v    | xadd s MAXLEN = 2 1-1 limit v",
                 "xadd s IDMP p i KEEPREF 1-1 f v          | xadd s 1-1 f v",
@@ -30,8 +32,6 @@ class RedisReplicationCommandTranslatorTest {
                 "xidmprecord s p i 1-1                    | ''",
                 "xcfgset s IDMP-DURATION 5                | ''",
                 // These commands have no equivalent and stay unchanged, so that the copy stops with an error.
-                "hsetex h PXAT 5 FIELDS 1 f v             | hsetex h PXAT 5 FIELDS 1 f v",
-                "hsetex h FIELDS 1 f v PXAT 5             | hsetex h FIELDS 1 f v PXAT 5",
                 "xdelex s DELREF IDS 1 1-1                | xdelex s DELREF IDS 1 1-1"
             })
     void translatedCommandHasTheSameEffectAsTheOriginal(String sent, String expected) {

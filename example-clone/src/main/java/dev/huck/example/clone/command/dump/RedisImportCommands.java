@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
  */
 public final class RedisImportCommands {
     private static final String NAME = "import";
+    private static final int STATUS_FIELDS = 5;
     private static final int MAX_ARGUMENT_BYTES = 200;
     /** The maximum size of an import step, which is twice the maximum length of a string. */
     private static final int MAX_STEP_BYTES = 1 << 30;
@@ -91,7 +92,16 @@ public final class RedisImportCommands {
         if (!command.name().equals(NAME) || command.count() != 1 || !command.is(0, "status")) {
             return false;
         }
-        applier.readHere(this::status, command);
+        // Only this read reports the command version, because the replies of log entries must stay as they were.
+        int version = applier.caller().version();
+        applier.readHere(
+                (context, same, reply) -> {
+                    reply.map(STATUS_FIELDS + 1);
+                    writeStatusFields(reply);
+                    reply.text("command-version");
+                    reply.integer(version);
+                },
+                command);
         return true;
     }
 
@@ -151,7 +161,11 @@ public final class RedisImportCommands {
     }
 
     private void status(ReadContext context, Command command, Reply reply) {
-        reply.map(5);
+        reply.map(STATUS_FIELDS);
+        writeStatusFields(reply);
+    }
+
+    private void writeStatusFields(Reply reply) {
         reply.text("run");
         reply.text(progress.run());
         reply.text("step");

@@ -31,7 +31,8 @@ public final class HashFieldExpiryCommands {
     private static final int DELETED = 2;
 
     private static final String FIELDS = "FIELDS numfields";
-    private static final String EXPIRY_OPTIONS = "[EX seconds|PX milliseconds|EXAT timestamp|PXAT ms-timestamp|";
+    private static final String EXPIRY_OPTIONS =
+            "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|";
 
     private final Database database;
 
@@ -43,9 +44,8 @@ public final class HashFieldExpiryCommands {
         table.group("hash", "@hash");
         declareExpire(table, "hexpire", ExpiryOption.EX, "seconds", "Sets the TTL of fields in seconds.");
         declareExpire(table, "hpexpire", ExpiryOption.PX, "milliseconds", "Sets the TTL of fields in milliseconds.");
-        declareExpire(table, "hexpireat", ExpiryOption.EXAT, "timestamp", "Lets fields expire at a Unix time.");
-        declareExpire(
-                table, "hpexpireat", ExpiryOption.PXAT, "ms-timestamp", "Lets fields expire at a Unix time in ms.");
+        declareExpire(table, "hexpireat", ExpiryOption.EXAT, "unix-time-seconds", "Sets when fields expire.");
+        declareExpire(table, "hpexpireat", ExpiryOption.PXAT, "unix-time-milliseconds", "Sets when fields expire.");
         declareTtl(table, "httl", ExpiryOption.EX, "Returns the TTL of fields in seconds.");
         declareTtl(table, "hpttl", ExpiryOption.PX, "Returns the TTL of fields in milliseconds.");
         declareTtl(table, "hexpiretime", ExpiryOption.EXAT, "Returns the Unix time at which fields expire.");

@@ -5,7 +5,9 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.command.set.IntegerSets;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -13,6 +15,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -52,6 +55,10 @@ public final class ScanCommands {
     private void declare(CommandTable.Builder table, String name, StoredValue.DataType kind, String help) {
         String group = kind == StoredValue.DataType.ZSET ? "sorted-set" : kind.typeName;
         table.group(group, "@" + group.replace("-", ""));
+        List<String> syntax = new ArrayList<>(List.of("key", OPTIONS[0], OPTIONS[1], OPTIONS[2]));
+        if (kind == StoredValue.DataType.HASH) {
+            syntax.add("[NOVALUES]");
+        }
         table.read(
                 name, atLeast(2), (context, command, reply) -> scan(context, command, reply, kind), spec -> spec.keys(
                                 KeySpec.at(1).access("RO", "access"))
@@ -59,7 +66,7 @@ public final class ScanCommands {
                                 command,
                                 1)) // Only the cursor is checked here, because the other options are ignored if the key
                         // does not exist.
-                        .help(help, "key", OPTIONS[0], OPTIONS[1], OPTIONS[2]));
+                        .help(help, syntax.toArray(String[]::new)));
     }
 
     private void scan(ReadContext context, Command command, Reply reply) {
@@ -83,7 +90,10 @@ public final class ScanCommands {
     private void scan(ReadContext context, Command command, Reply reply, StoredValue.DataType kind) {
         StoredValue value = database.find(context, command.bytes(0));
         CollectionFieldMap fields = database.fields(value, kind);
-        ScanOptions asked = value == null ? ScanOptions.of(Command.of("", "0"), 0) : ScanOptions.of(command, 1);
+        HashValue hash = kind == StoredValue.DataType.HASH ? database.hash(context, value) : null;
+        ScanOptions asked = value == null
+                ? ScanOptions.of(Command.of("", "0"), 0)
+                : ScanOptions.of(command, 1, hash != null && !CommandVersionGate.isBeforeRedis74(context));
         boolean isPacked = fields.collection() == StoredValue.NO_COLLECTION;
         ScanOptions options = isPacked ? asked.withoutPaging() : asked;
         ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
@@ -99,9 +109,9 @@ public final class ScanCommands {
             if (!page.admits(field)) {
                 return false;
             }
-            if (options.pattern().matches(field)) {
+            if (options.pattern().matches(field) && (hash == null || !hash.isExpired(field))) {
                 page.add(field);
-                if (kind == StoredValue.DataType.HASH) {
+                if (hash != null && !options.omitsValues()) {
                     page.add(Arrays.copyOfRange(bytes, offset, offset + length));
                 } else if (kind == StoredValue.DataType.ZSET) {
                     double score = ScoreCodec.decode(bytes, offset);
