@@ -217,8 +217,8 @@ class CloneMachineTest {
     @Test
     void unknownCommandGetsTheSameErrorAsInRedis() {
         assertEquals(
-                new Result.Error("ERR unknown command 'HGETDEL', with args beginning with: 'hash' 'x' "),
-                node.send("HGETDEL", "hash", "x"));
+                new Result.Error("ERR unknown command 'HNOTHING', with args beginning with: 'hash' 'x' "),
+                node.send("HNOTHING", "hash", "x"));
     }
 
     private static void restore(byte[] bytes) throws IOException {

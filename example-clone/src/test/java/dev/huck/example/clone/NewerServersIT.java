@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import static dev.huck.example.clone.DumpPayloadSamples.words;
 import static dev.huck.example.clone.RedisTestData.ask;
 import static dev.huck.harness.BackgroundProgram.CLONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RecordedReply;
 import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +66,13 @@ class NewerServersIT {
             XADD once IDMP producer second * f v
             XADD once IDMP producer second * f v
             XADD once IDMPAUTO producer * f w
+            HSET ttl a 1 b 2 c 3 d 4
+            HEXPIRE ttl 100000 NX FIELDS 3 a b nothing
+            HGETEX ttl EX 200000 FIELDS 1 c
+            HGETEX ttl PERSIST FIELDS 1 b
+            HSETEX ttl FNX EX 300000 FIELDS 1 e 5
+            HINCRBYFLOAT ttl a 0.5
+            HEXPIRE ttl 0 FIELDS 1 d
             XDELEX stream IDS 2 900-0 900-1 KEEPREF
             """;
 
@@ -105,6 +115,13 @@ class NewerServersIT {
                 assertEquals(List.of("smessage", "news", "moved"), subscriber.receive());
             }
             ask(source, "CONFIG", "SET", "min-replicas-to-write", 0);
+            assertEquals(
+                    ask(source, "HPEXPIRETIME", "ttl", "FIELDS", 5, "a", "b", "c", "d", "e"),
+                    node.ask("HPEXPIRETIME", "ttl", "FIELDS", 5, "a", "b", "c", "d", "e")
+                            .toString()
+                            .replaceAll("[^-\\d ]", ""));
+            // The hash is removed because Valkey does not load a dump with TTLs in the format of Redis 7.4.
+            assertEquals(ask(source, "DEL", "ttl"), node.ask("DEL", "ttl").toString());
             // Redis 7.0 and newer servers pack an element of 16,378 bytes differently. Huck reads both forms and writes
             // the form of 7.0.
             try (RespTestClient wire = new RespTestClient(source.port())) {
@@ -117,16 +134,50 @@ class NewerServersIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void followNamesTheHashWhoseFieldExpires(String program) throws Exception {
+    void ttlsOfHashFieldsSurviveDumpRestoreImportAndExport(String program) throws Exception {
         RequiredPrograms.require(program);
-        try (ReferenceRedisServer source = new ReferenceRedisServer(program, folder);
+        try (ReferenceRedisServer source = new ReferenceRedisServer(program, folder, "--appendonly", "yes");
                 ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess node = cluster.add();
-            ask(source, "HSETEX", "h", "EX", 100_000, "FIELDS", 1, "f", "v");
+            SynchronousTestNode restored = new SynchronousTestNode(new CloneMachine());
+            List<Command> reads = new ArrayList<>();
+            for (String value : List.of("small", "large".repeat(20))) {
+                ask(source, "HSET", value, "z", value, "kept", 2, "a", 3);
+                ask(source, "HEXPIRE", value, 200_000, "FIELDS", 1, "z");
+                ask(source, "HEXPIRE", value, 100_000, "FIELDS", 1, "a");
+                restored.send("RESTORE", value, 0, dump(source.ask(Command.of("DUMP", value))))
+                        .orThrow();
+                reads.add(Command.of("HPEXPIRETIME", value, "FIELDS", 3, "z", "kept", "a"));
+                reads.add(Command.of("HMGET", value, "z", "kept", "a"));
+            }
+            reads.add(Command.of("HGETALL", "small"));
+            for (Command read : reads) {
+                assertEquals(words(source.ask(read)), words(restored.ask(read)));
+            }
+            ask(source, "SAVE");
             cluster.awaitLeader();
-            new BackgroundProgram(folder, CLONE, "follow", source.port(), "--to", node.port())
-                    .assertExits(1, "send HPERSIST for them to the source (key 'h' of database 0)");
+            for (String file : List.of("appendonlydir", "dump.rdb")) {
+                new BackgroundProgram(folder, CLONE, "import", folder.resolve(file), "--to", node.port(), "--replace")
+                        .assertExits(0, "imported");
+                for (String key : List.of("small", "large".repeat(20))) {
+                    assertEquals(
+                            source.ask(Command.of("HPEXPIRETIME", key, "FIELDS", 1, "z")).result(),
+                            ExpectedResults.array(new Result.Int(
+                                    (Long) ((List<?>) node.ask("HPEXPIRETIME", key, "FIELDS", 1, "z")).get(0))));
+                }
+            }
+            assertEquals(List.of(words(source.ask(Command.of("HKEYS", "small"))).split(" ")), node.ask("HKEYS", "small"));
+            if (!program.contains("valkey")) { // Valkey does not load the format of Redis 7.4.
+                assertEquals(RedisTestData.digest(source), RedisImportExportIT.digestOfDump(program, folder, node));
+                byte[] payload = dump(restored.ask(Command.of("DUMP", "small")));
+                ask(source, "RESTORE", "small", 0, payload, "REPLACE");
+                assertEquals(words(restored.ask(reads.get(0))), words(source.ask(reads.get(0))));
+            }
         }
+    }
+
+    private static byte[] dump(RecordedReply reply) {
+        return ((Result.Bulk) reply.result()).bytes();
     }
 
     /** Sends each line as a command, and returns the lines that the server refused. */

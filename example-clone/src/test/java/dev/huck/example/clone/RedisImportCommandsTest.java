@@ -53,7 +53,7 @@ class RedisImportCommandsTest {
         assertEquals("OK", ask("IMPORT BEGIN a"));
         assertEquals("OK", step("a", 2, "INCR n", "SELECT 3", "INCR n"));
         assertEquals("2", ask("GET n"));
-        assertEquals("run a step 2 note after2 failure  has-data 1", ask("IMPORT STATUS"));
+        assertEquals("run a step 2 note after2 failure  has-data 1 command-version 4", ask("IMPORT STATUS"));
     }
 
     @Test
@@ -85,7 +85,7 @@ class RedisImportCommandsTest {
         assertStartsWith("OOM", step("a", 1, "SET k v"));
         assertStartsWith("INUSE", ask("IMPORT FLUSH b"));
         assertEquals("OK", ask("IMPORT FLUSH a"));
-        assertEquals("run a step 0 note  failure  has-data 0", ask("IMPORT STATUS"));
+        assertEquals("run a step 0 note  failure  has-data 0 command-version 4", ask("IMPORT STATUS"));
         assertEquals("OK", step("a", 1, "SET k v"));
         assertStartsWith("STALE", ask("IMPORT FLUSH a"));
         assertEquals("v", ask("GET k"));
@@ -122,6 +122,19 @@ class RedisImportCommandsTest {
     }
 
     @Test
+    void noHashFieldExpiresDuringAnImport() {
+        ask("IMPORT BEGIN a");
+        long soon = node.clock() + 100;
+        step("a", 1, "HSETEX h PXAT " + soon + " FIELDS 2 lease 1 over 1");
+        node.advanceClock(1_000);
+        node.tick();
+        step("a", 2, "HPEXPIREAT h " + (soon + 100) + " FIELDS 1 lease", "HINCRBY h lease 1");
+        step("a", 3, "HPEXPIREAT h " + (soon + 5_000) + " FIELDS 1 lease");
+        ask("IMPORT END");
+        assertEquals("lease 2", ask("HGETALL h"));
+    }
+
+    @Test
     void importResumesFromASnapshotTakenInTheMiddleOfAStep() throws IOException {
         ask("IMPORT BEGIN a");
         step("a", 1, "SET k v");
@@ -140,8 +153,8 @@ class RedisImportCommandsTest {
     void importRefusesAWholeStepThatContainsAnUnknownCommand() {
         ask("IMPORT BEGIN a");
         assertEquals(
-                "ERR the source has sent 'hpexpireat', which Huck lacks", step("a", 1, "SET k v", "HPEXPIREAT h 1"));
-        assertEquals("run a step 0 note  failure  has-data 0", ask("IMPORT STATUS"));
+                "ERR the source has sent 'json.del', which Huck lacks", step("a", 1, "SET k v", "JSON.DEL h"));
+        assertEquals("run a step 0 note  failure  has-data 0 command-version 4", ask("IMPORT STATUS"));
     }
 
     @Test

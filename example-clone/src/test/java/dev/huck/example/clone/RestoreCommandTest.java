@@ -122,6 +122,8 @@ class RestoreCommandTest {
                 assertTrue(result.equals(BAD) || error.message().startsWith("ERR Huck can't keep"), error.message());
                 assertEquals("before", ask("GET k"));
                 assertEquals(dataBytes, machine.database().estimatedBytes(), "round " + round);
+            } else if (ask("EXISTS k").equals("0")) {
+                assertTrue(payload[0] >= 22 && payload[0] <= 25, "only a hash with expired fields leaves no key");
             } else {
                 byte[] dump = dump();
                 assertEquals(OK, node.send("RESTORE", "k", 0, dump, "REPLACE"), "round " + round);

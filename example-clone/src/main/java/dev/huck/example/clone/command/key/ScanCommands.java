@@ -105,8 +105,10 @@ public final class ScanCommands {
             return;
         }
         byte[] from = cursors.next(context, options, keys);
+        // A page ends at a point in the sorted order, which a small hash no longer has.
+        boolean isSorted = hash == null || !isPacked || CommandVersionGate.isBeforeRedis74(context);
         fields.visit(from, (field, marked, bytes, offset, length) -> {
-            if (!page.admits(field)) {
+            if (isSorted && !page.admits(field)) {
                 return false;
             }
             if (options.pattern().matches(field) && (hash == null || !hash.isExpired(field))) {
