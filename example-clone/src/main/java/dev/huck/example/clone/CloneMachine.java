@@ -60,6 +60,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
@@ -68,6 +69,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
 public final class CloneMachine implements Machine {
@@ -223,6 +225,16 @@ public final class CloneMachine implements Machine {
     @Override
     public int databases() {
         return Database.COUNT;
+    }
+
+    @Override
+    public boolean reportsKeys() {
+        return true;
+    }
+
+    @Override
+    public void setKeyListener(@Nullable KeyListener listener) {
+        database.keyReporter().setListener(listener);
     }
 
     /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */

@@ -4,6 +4,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated state machine: the part of a Huck application that you write.
@@ -140,6 +141,24 @@ public interface Machine {
     default Map<String, String> settings() {
         return Map.of();
     }
+
+    /**
+     * Whether clients may cache keys ({@code CLIENT TRACKING}). The state machine must then declare the keys of its reads
+     * in {@link #commands}, and implement {@link #setKeyListener}. May be called on any thread.
+     *
+     * @return false by default
+     */
+    default boolean reportsKeys() {
+        return false;
+    }
+
+    /**
+     * Sets the listener to which every change of a key must be reported. The listener belongs to this node, so it must
+     * not affect data or replies. Called on the state machine's thread between two commands.
+     *
+     * @param listener the listener; null while no client of this node caches keys, as at the start
+     */
+    default void setKeyListener(@Nullable KeyListener listener) {}
 
     /**
      * When the state machine's next scheduled work is due, such as removing expired data or enforcing a retention

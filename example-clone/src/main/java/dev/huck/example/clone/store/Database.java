@@ -34,6 +34,7 @@ public final class Database {
     private final WatchedKeyVersions watchVersions = new WatchedKeyVersions();
     private final KeyAccessTracker accessTracker = new KeyAccessTracker();
     private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
+    private final KeyReporter keyReporter = new KeyReporter();
     private final CommandHeapGuard memoryGuard =
             new CommandHeapGuard(() -> settings().heapSize(), this::estimatedBytes);
     private final CommandVersionGate versionGate;
@@ -198,6 +199,7 @@ public final class Database {
     /** Evicts a key to free memory. */
     public void evict(WriteContext context, byte[] key) {
         if (!expire(context, key)) {
+            keyReporter.expired(key);
             recordChange(context, selected, key);
             signalStreamRemoval(context, key);
             current.discard(key);
@@ -343,7 +345,13 @@ public final class Database {
         return notifications;
     }
 
+    /** Returns the reporter of keys for client-side caching. */
+    public KeyReporter keyReporter() {
+        return keyReporter;
+    }
+
     private void beforeChange(WriteContext context, byte[] key) {
+        keyReporter.changed(key);
         recordChange(context, selected, key);
         if (context.isPast(current.fieldDeadlines.next())) {
             // A hash whose fields have all expired may be overwritten before a tick has removed it.
@@ -413,6 +421,7 @@ public final class Database {
 
     /** Removes all keys of a database. */
     public void clear(WriteContext context, int database) {
+        keyReporter.allChanged();
         DatabaseContents contents = all[database];
         if (contents != null) {
             recordChangeOfAllKeys(context, contents, database);
@@ -423,6 +432,7 @@ public final class Database {
 
     /** Exchanges the contents of two databases. */
     public void swap(WriteContext context, int first, int second) {
+        keyReporter.allChanged();
         DatabaseContents one = open(first);
         DatabaseContents other = open(second);
         for (int database : new int[] {first, second}) {
@@ -505,6 +515,7 @@ public final class Database {
             return false;
         }
         watchVersions.recordExpiry(ExpiryIndex.expiryNanos(deadline), selected, key);
+        keyReporter.expired(key);
         signalStreamRemoval(context, key);
         current.discard(key);
         notifications.send(context, 'x', "expired", key);

@@ -143,6 +143,38 @@ public interface Session {
     }
 
     /**
+     * Whether the connection has a pub/sub subscription. The answer is exact inside the function of {@link #reply}.
+     *
+     * @return false by default
+     */
+    default boolean isSubscribed() {
+        return false;
+    }
+
+    /**
+     * Turns the tracking of the keys that the client caches on or off, or changes its options, and replies with OK or an
+     * error. An invalidation follows every reply that it makes obsolete. {@link #reset} turns tracking off.
+     *
+     * @param options the options for the following commands; null for off
+     * @return false if the reply is an error and nothing has changed; by default, tracking can only be off
+     */
+    default boolean track(@Nullable TrackingOptions options) {
+        if (options == null) {
+            reply(ReplySink::ok);
+        } else {
+            reply(sink -> sink.error("ERR client side caching is not supported: CLIENT TRACKING can only be OFF"));
+        }
+        return options == null;
+    }
+
+    /**
+     * Says whether the client may cache the replies to its following commands while tracking is on.
+     *
+     * @param isCacheable false if the keys of those commands need not be tracked; initially true
+     */
+    default void setCacheable(boolean isCacheable) {}
+
+    /**
      * Whether a command that the transport would answer itself must be submitted instead, because the client's commands
      * are being queued for a transaction.
      *

@@ -22,6 +22,7 @@ public final class ClientInfo {
     private volatile String libraryVersion = "";
     private volatile int protocol = 2;
     private volatile @Nullable Session session;
+    private volatile @Nullable ClientTrackingSettings tracking;
     private volatile MovingPushMessageSender.MovingEndpointType endpoint =
             MovingPushMessageSender.MovingEndpointType.UNWANTED;
 
@@ -74,9 +75,27 @@ public final class ClientInfo {
         session = value;
     }
 
+    /** The options of client-side caching; null while tracking is off. */
+    @Nullable
+    ClientTrackingSettings tracking() {
+        return tracking;
+    }
+
+    void tracking(@Nullable ClientTrackingSettings value) {
+        tracking = value;
+    }
+
+    /** Returns the id of the connection that receives the invalidations: 0 for this one, and -1 without tracking. */
+    long redirectId() {
+        ClientTrackingSettings settings = tracking;
+        return settings == null ? -1 : settings.redirectId();
+    }
+
     private String flags() {
         Session known = session;
         String flags = (isSubscriber() ? "P" : "") + (known != null && known.isBlocked() ? "b" : "");
+        ClientTrackingSettings settings = tracking;
+        flags += settings == null ? "" : settings.flags();
         return flags.isEmpty() ? "N" : flags;
     }
 
@@ -137,7 +156,7 @@ public final class ClientInfo {
                 + " flags=" + flags() + " db=" + (known == null ? 0 : known.database())
                 + " sub=0 psub=0 ssub=0 multi=-1 qbuf=" + partialCommandBytes + " omem="
                 + socket.outbox().unsent()
-                + " events=r cmd=" + command + " user=" + user + " redir=-1 resp=" + protocol
+                + " events=r cmd=" + command + " user=" + user + " redir=" + redirectId() + " resp=" + protocol
                 + " lib-name=" + library + " lib-ver=" + libraryVersion + "\n";
     }
 }

@@ -28,15 +28,14 @@ final class ClientSubcommands {
     void declare(CommandRegistry.Builder<RespConnectionCommands.TransportCommandHandler> table) {
         table.container("client", "Shows and manages client connections.", "while_full");
         table.add(
-                spec("caching", arity(2)).help("Refused, as there is no client-side caching.", "YES|NO"),
-                (dispatcher, command) -> dispatcher.error("ERR CLIENT CACHING can be called only when the client is in"
-                        + " tracking mode with OPTIN or OPTOUT mode enabled"));
+                spec("caching", arity(2)).help("Says whether the keys of the next command are tracked.", "YES|NO"),
+                (dispatcher, command) -> dispatcher.tracking().caching(command));
         table.add(
-                spec("getredir", arity(1)).help("Returns -1, as there is no client-side caching."),
-                (dispatcher, command) -> dispatcher.reply(sink -> sink.integer(-1)));
+                spec("getredir", arity(1)).help("Returns the id of the connection that gets this one's invalidations."),
+                (dispatcher, command) -> dispatcher.tracking().getRedir());
         table.add(
-                spec("trackinginfo", arity(1)).help("Says that client-side caching is off."),
-                (dispatcher, command) -> dispatcher.reply(ClientSubcommands::trackingInfo));
+                spec("trackinginfo", arity(1)).help("Returns this connection's options for client-side caching."),
+                (dispatcher, command) -> dispatcher.tracking().trackingInfo());
         table.add(spec("getname", arity(1)).help("Returns the name of this connection."), ClientSubcommands::getName);
         table.add(spec("id", arity(1)).help("Returns the id of this connection."), ClientSubcommands::id);
         table.add(spec("info", arity(1)).help("Returns details of this connection."), ClientSubcommands::info);
@@ -85,8 +84,16 @@ final class ClientSubcommands {
         table.add(spec("setname", arity(2)).help("Names this connection.", "name"), ClientSubcommands::setName);
         table.add(
                 onOffSpec("tracking", atLeast(2))
-                        .help("Accepts only OFF: client-side caching is not supported.", "ON|OFF", "[option ...]"),
-                ClientSubcommands::tracking);
+                        .help(
+                                "Turns the invalidation of the keys that this client caches on or off.",
+                                "ON|OFF",
+                                "[REDIRECT client-id]",
+                                "[PREFIX prefix ...]",
+                                "[BCAST]",
+                                "[OPTIN]",
+                                "[OPTOUT]",
+                                "[NOLOOP]"),
+                (dispatcher, command) -> dispatcher.tracking().tracking(command, clients));
         table.add(
                 onOffSpec("maint_notifications", atLeast(2))
                         .help(
@@ -231,24 +238,6 @@ final class ClientSubcommands {
         } else {
             throw CommandException.syntax();
         }
-    }
-
-    private static void tracking(RespDispatcher dispatcher, Command command) {
-        if (command.is(1, "on")) {
-            throw new CommandException("ERR client side caching is not supported: CLIENT TRACKING can only be OFF");
-        }
-        dispatcher.reply(ReplySink::ok);
-    }
-
-    private static void trackingInfo(ReplySink sink) {
-        sink.map(3);
-        sink.text("flags");
-        sink.set(1);
-        sink.text("off");
-        sink.text("redirect");
-        sink.integer(-1);
-        sink.text("prefixes");
-        sink.array(0);
     }
 
     private void list(RespDispatcher dispatcher, Command command) {

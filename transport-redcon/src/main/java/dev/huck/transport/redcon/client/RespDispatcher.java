@@ -17,6 +17,7 @@ public final class RespDispatcher {
     private final Session session;
     private final RespConnectionCommands commands;
     private final boolean isOverLimit;
+    private final ClientTrackingCommands tracking;
 
     private final RefusedTransaction transaction = new RefusedTransaction();
 
@@ -38,6 +39,7 @@ public final class RespDispatcher {
         connection.whenErrorIsSent(session::sentError);
         this.commands = commands;
         this.isOverLimit = isOverLimit;
+        this.tracking = new ClientTrackingCommands(connection, session);
         info().session(session);
     }
 
@@ -65,9 +67,14 @@ public final class RespDispatcher {
         if (!commands.tryHandle(this, command)) {
             session.submit(command);
         }
+        tracking.afterCommand(command);
         if (skipped && !repliesOff) {
             mute(false);
         }
+    }
+
+    ClientTrackingCommands tracking() {
+        return tracking;
     }
 
     /** The state that rejects the remaining commands of a refused transaction. */
@@ -193,6 +200,7 @@ public final class RespDispatcher {
     void reset() {
         info().name("");
         info().protocol(2);
+        info().tracking(null);
         info().endpoint(MovingPushMessageSender.MovingEndpointType.UNWANTED);
         repliesOff = false;
         skipNext = false;

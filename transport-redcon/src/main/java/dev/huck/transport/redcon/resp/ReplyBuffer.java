@@ -59,7 +59,7 @@ public final class ReplyBuffer implements ReplySink {
     private boolean resp3;
     private boolean muted;
     /** The number of remaining parts of a push message that is sent although replies are muted. */
-    private int unmutedPushParts;
+    private long unmutedPushParts;
 
     private boolean overflowed;
     private boolean isLastCut;
@@ -86,6 +86,10 @@ public final class ReplyBuffer implements ReplySink {
     /** Sets the protocol version of the following replies. */
     public void resp3(boolean value) {
         resp3 = value;
+    }
+
+    public boolean isResp3() {
+        return resp3;
     }
 
     /** Turns muting on or off. While muted, replies are discarded, but push messages are still sent. */
@@ -254,7 +258,7 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void push(int size) {
-        unmutedPushParts = muted ? size + 1 : 0;
+        unmutedPushParts = muted ? 1 : 0;
         aggregate(resp3 ? '>' : '*', size);
         isPush = true;
     }
@@ -360,7 +364,7 @@ public final class ReplyBuffer implements ReplySink {
             return false;
         }
         if (unmutedPushParts > 0) {
-            unmutedPushParts--;
+            unmutedPushParts += elements - 1;
         }
         if (missingElements == 0) {
             beginReply();

@@ -192,8 +192,7 @@ public final class ScriptCommands {
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
         runAtomically(() -> engine().run(
                         code,
-                        new ScriptInvocation(
-                                context, commands, common, user, database.memoryGuard(), command, mayOnlyRead),
+                        new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
                         reply));
     }
 
@@ -213,8 +212,7 @@ public final class ScriptCommands {
         runAtomically(() -> engine().call(
                         code(library.source()),
                         function.name(),
-                        new ScriptInvocation(
-                                context, commands, common, user, database.memoryGuard(), command, mayOnlyRead),
+                        new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
                         reply));
     }
 

@@ -3,6 +3,8 @@ package dev.huck.example.clone.command.script;
 import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.KeyReporter;
 import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -68,6 +70,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final ScriptAcl user;
     private final boolean isReadOnly;
     private final CommandHeapGuard memoryGuard;
+    private final KeyReporter keyReporter;
     private final CommandHeapGuard.AllocationCounter published;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> arguments = new ArrayList<>();
@@ -86,14 +89,15 @@ final class ScriptInvocation implements ScriptEngine.Run {
             CommandTable commands,
             CommandTable common,
             ScriptAcl user,
-            CommandHeapGuard memoryGuard,
+            Database database,
             Command eval,
             boolean isReadOnly) {
         this.context = context;
         this.commands = commands;
         this.common = common;
         this.user = user;
-        this.memoryGuard = memoryGuard;
+        this.memoryGuard = database.memoryGuard();
+        this.keyReporter = database.keyReporter();
         this.published = memoryGuard.newCounter();
         this.uncheckedDataBytes =
                 memoryGuard.dataBytes() + 2L * eval.encodedLength() + (long) MAX_ELEMENT_OVERHEAD_BYTES * eval.count();
@@ -148,6 +152,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         StreamReadOptions.checkInScript(command);
         checkMemory(spec, command);
         CommandVersionGate.requireKnownSyntax(context, command);
+        keyReporter.nestedCommand(command);
         table.run(context, command, reply);
     }
 

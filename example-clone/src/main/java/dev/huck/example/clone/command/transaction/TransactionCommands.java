@@ -329,6 +329,7 @@ public final class TransactionCommands {
         readyKeys.inTransaction(true);
         try {
             for (Command part : parts.commands) {
+                database.keyReporter().nestedCommand(part);
                 run(context, part, reply, tableOf(part));
             }
         } finally {

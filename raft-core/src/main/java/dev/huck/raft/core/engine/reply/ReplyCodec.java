@@ -156,6 +156,11 @@ public final class ReplyCodec implements ReplySink {
         return in.get() == ERROR && text(in).startsWith(code + " ");
     }
 
+    /** Whether an encoded reply is an error with any code. */
+    public static boolean isError(byte[] reply) {
+        return reply[0] == ERROR;
+    }
+
     private static String text(ByteBuffer in) {
         byte[] text = new byte[in.getInt()];
         in.get(text);

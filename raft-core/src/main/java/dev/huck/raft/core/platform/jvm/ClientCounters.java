@@ -14,6 +14,9 @@ public final class ClientCounters {
     public final AtomicLong numbers = new AtomicLong();
     /** Slow commands of this node's clients. */
     public final SlowLog slowLog = new SlowLog();
+
+    /** The setting {@code tracking-table-max-keys}; 0 for no limit. */
+    public volatile long maxTrackedKeys = 1_000_000;
     /** The number of commands received. */
     public final LongAdder commands = new LongAdder();
     /** The error replies sent, by error code. */

@@ -172,6 +172,10 @@ record AclSelector(
         return isBlind;
     }
 
+    boolean allowsReading(byte[] key) {
+        return allKeys || allows(key, true, false);
+    }
+
     private boolean allows(byte[] key, boolean reads, boolean writes) {
         for (AclKeyPattern pattern : keys) {
             if (pattern.allows(key, reads, writes)) {

@@ -79,6 +79,10 @@ public record AclUser(
                 || selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, isPattern));
     }
 
+    boolean mayReadKey(byte[] key) {
+        return root.allowsReading(key) || selectors.stream().anyMatch(selector -> selector.allowsReading(key));
+    }
+
     /** Returns the user's flags, as {@code ACL GETUSER} shows them. */
     public List<String> flags() {
         List<String> flags = new ArrayList<>();

@@ -191,4 +191,10 @@ public final class ConnectionPrincipal {
         AclUser present = authenticator.user(name);
         return usedStartupPassword || (present != null && present.maySubscribe(channel, isPattern));
     }
+
+    /** Whether the user is currently permitted to read a key. Thread-safe. */
+    public boolean mayReadKey(byte[] key) {
+        AclUser present = authenticator.user(name);
+        return usedStartupPassword || (present != null && present.mayReadKey(key));
+    }
 }

@@ -17,6 +17,7 @@ import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.StalenessTracker;
+import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
@@ -42,6 +43,7 @@ final class ReadExecutor {
     private final CommandLatencyRecorder times;
     private final NodeEnvironment environment;
     private final ReplicatedTimeTickScheduler tickScheduler;
+    private final KeyTracker keyTracker;
     private final long lagTimeoutNanos;
     private final StalenessTracker staleness = new StalenessTracker();
     private final RecordingApplier applier = new RecordingApplier();
@@ -54,6 +56,7 @@ final class ReadExecutor {
             CommandLatencyRecorder times,
             NodeEnvironment environment,
             ReplicatedTimeTickScheduler tickScheduler,
+            KeyTracker keyTracker,
             Options options) {
         this.pending = pending;
         this.state = state;
@@ -62,6 +65,7 @@ final class ReadExecutor {
         this.times = times;
         this.environment = environment;
         this.tickScheduler = tickScheduler;
+        this.keyTracker = keyTracker;
         this.lagTimeoutNanos = options.requestTimeout().toNanos();
     }
 
@@ -235,6 +239,9 @@ final class ReadExecutor {
             Responder<Object> responder = read.responder;
             ReadHandler reader = read.reader;
             Command argument = read.argument;
+            if (read.isCacheable) {
+                keyTracker.onRead(read, argument == null ? command : argument);
+            }
             if (query != null && responder != null) {
                 responder.respond(guard, query.apply(state.readContext()));
             } else if (reader != null && argument != null) {

@@ -12,6 +12,7 @@ import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.forwarding.HeldLeaderReplies;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
@@ -61,6 +62,7 @@ public final class ReplyScheduler {
     private final CommandLatencyRecorder times;
     private final BlockedClients waiting;
     private final DeliveryAckSender deliveryAcks;
+    private final KeyTracker keyTracker;
     private final HeldLeaderReplies<QueuedClientCommand> heldLeaderReplies =
             new HeldLeaderReplies<>(QueuedClientCommand::isDecided);
 
@@ -84,7 +86,8 @@ public final class ReplyScheduler {
             ReadExecutor reads,
             BlockedClients waiting,
             CommandLatencyRecorder times,
-            DeliveryAckSender deliveryAcks) {
+            DeliveryAckSender deliveryAcks,
+            KeyTracker keyTracker) {
         this.state = state;
         this.replicator = replicator;
         this.inbox = inbox;
@@ -95,6 +98,7 @@ public final class ReplyScheduler {
         this.waiting = waiting;
         this.times = times;
         this.deliveryAcks = deliveryAcks;
+        this.keyTracker = keyTracker;
     }
 
     /** Records that all entries committed at the given time are at or below the given index. */
@@ -127,13 +131,18 @@ public final class ReplyScheduler {
     void onLeaderReply(QueuedClientCommand operation, long index, byte[] reply) {
         if (operation.state == OperationState.WAITING
                 && index > state.index()
-                && ForwardedWriteTracker.isAnsweredLocally(operation)) {
+                && (ForwardedWriteTracker.isAnsweredLocally(operation) || needsKeyTracking(operation))) {
             heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
             // A leader of an older version announces the commit only with its next heartbeat.
             replicator.requestCommitIndex();
         } else {
             relay(operation, index, reply);
         }
+    }
+
+    /** Whether this node has to run a forwarded write itself, to see which keys its caching client reads and changes. */
+    private static boolean needsKeyTracking(QueuedClientCommand write) {
+        return write.isFromTrackingClient && write.origin != null && !write.holdsBackLater;
     }
 
     private void relay(HeldLeaderReplies.HeldReply<QueuedClientCommand> held) {
@@ -177,6 +186,9 @@ public final class ReplyScheduler {
                 recorded.rewind(0);
                 recorded.error(ExactlyOneReplyGuard.TOO_LONG);
                 waiting.markOrphaned(operation);
+            }
+            if (operation.isCacheable && !operation.holdsBackLater && !ReplyCodec.isError(reply)) {
+                keyTracker.onUntrackedReply(operation);
             }
             operation.index = index;
             operation.recorded = recorded;
@@ -228,8 +240,13 @@ public final class ReplyScheduler {
      * bytes.
      */
     void pop(ReplyQueue replies) {
-        times.answered(replies.queue.head());
+        QueuedClientCommand head = replies.queue.head();
+        Runnable afterReply = head == null ? null : head.afterReply;
+        times.answered(head);
         replies.pop();
+        if (afterReply != null) {
+            afterReply.run();
+        }
         flushIfNeeded(replies);
     }
 

@@ -10,6 +10,7 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
@@ -47,7 +48,9 @@ import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.SnapshotTaker;
 import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.pubsub.StaleCacheWatchdog;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
@@ -59,6 +62,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +114,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final OutOfMemoryWriteGuard heap;
     private final NodeEnvironment environment;
     private final ReadBarrier readBarrier;
+    private final KeyTracker keyTracker;
+    private final StaleCacheWatchdog cacheWatchdog;
     private final StallTimer batchTimer = new StallTimer();
     private final StallTimer callbackTimer = new StallTimer();
     /** Whether the applied position has changed in the current batch. */
@@ -127,6 +134,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * @param heap reports when the heap is nearly full; null if the heap can't be measured
      * @param metrics the node's metrics
      * @param slowLog records slow commands
+     * @param maxTrackedKeys returns the limit on the keys that are tracked for caching clients
      * @param users the users against which clients are authenticated; updated when an entry changes them
      * @param authenticator authenticates clients, and logs the commands that are denied in scripts
      * @param pubSub this node's subscribers
@@ -138,6 +146,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             @Nullable HeapMonitor heap,
             NodeMetrics metrics,
             SlowLog slowLog,
+            LongSupplier maxTrackedKeys,
             AuthenticationUserTable users,
             Authenticator authenticator,
             PubSubService pubSub,
@@ -186,7 +195,12 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 thread,
                 options,
                 shared.digestChannel().self());
-        ReadExecutor reads = new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, options);
+        this.keyTracker = new KeyTracker(
+                state, this::push, shared.maxTrackedKeys(), env.memoryBudget(options.memoryBudgetBytes()) / 2);
+        ReadExecutor reads =
+                new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, keyTracker, options);
+        this.cacheWatchdog =
+                new StaleCacheWatchdog(keyTracker, reads.staleness(), replicator, env::nanoTime, this::schedule);
         this.readBarrier = new ReadBarrier(
                 env,
                 thread,
@@ -194,7 +208,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 replicator,
                 options.requestTimeout().toNanos());
         this.replyScheduler = new ReplyScheduler(
-                state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks);
+                state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks, keyTracker);
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
         CommittedCommandRunner commands = new CommittedCommandRunner(
@@ -203,7 +217,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 message -> subscriptions.count(message.channel(), message.isSharded()),
                 new ApplyTimeAclChecker(state, shared.nodeCommands(), authenticator));
         WriteResponder writes = new WriteResponder(
-                commands, replyScheduler, reads, dispatcher, waiting, times, elementRestorer, deliveryAcks);
+                commands, replyScheduler, reads, dispatcher, waiting, times, elementRestorer, deliveryAcks, keyTracker);
         BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting, subscriptions);
         ReplicatedStateListener listener = new StateChangeHandler();
         this.rebuilder = new StateMachineRebuilder(thread, inbox::post, state, executor, replicator, listener);
@@ -440,6 +454,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.post(() -> {
             for (int i = 0; i < committed.size(); i++) {
                 entries.apply(committed.get(i), operations.get(i));
+                keyTracker.sendInvalidations();
             }
         });
     }
@@ -489,6 +504,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Runs a task in a batch of the state machine thread. Thread-safe. */
     public void execute(Runnable task) {
         inbox.post(task);
+    }
+
+    /** Returns the tracker of the keys that this node's clients cache. */
+    public KeyTracker keyTracker() {
+        return keyTracker;
+    }
+
+    /** Turns tracking on for a connection; see {@link KeyTracker#start}. State machine thread only. */
+    public void startTracking(ReplyQueue replies, TrackingOptions tracking, Predicate<byte[]> mayRead) {
+        keyTracker.start(replies, tracking, mayRead);
+        cacheWatchdog.start();
     }
 
     /** Sends a connection a message that is not a reply, such as a pub/sub message. State machine thread only. */
@@ -596,7 +622,12 @@ public final class StateMachineRunner implements ReplicatedMachine {
             appliedIndex = state.index();
         }
         elementRestorer.endBatch();
+        keyTracker.enforceLimits();
+        keyTracker.sendInvalidations();
         replyScheduler.endBatch(positionChanged);
+        if (keyTracker.hasUnsentInvalidations()) {
+            inbox.post(() -> {}); // Reads have displaced keys from the tracking table; the next batch reports those.
+        }
         pubSub.endBatch();
         if (users.pollChanged()) {
             clients.recheckPermissions();
@@ -630,6 +661,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             divergenceDetector.onStateReplaced();
             failedSteps.onStateReplaced();
             replyScheduler.onStateReplaced();
+            keyTracker.onStateReplaced();
             pubSub.subscriptions().onStateReplaced(state.index());
             appliedIndex = state.index();
         }

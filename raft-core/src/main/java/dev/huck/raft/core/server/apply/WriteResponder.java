@@ -12,6 +12,7 @@ import dev.huck.raft.core.server.machine.BlockedCommand;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
@@ -32,6 +33,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     private final CommandLatencyRecorder times;
     private final UndeliveredPopRestorer elementRestorer;
     private final DeliveryAckSender deliveryAcks;
+    private final KeyTracker keyTracker;
 
     WriteResponder(
             CommittedCommandRunner commands,
@@ -41,9 +43,11 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             BlockedClients blockedClients,
             CommandLatencyRecorder times,
             UndeliveredPopRestorer elementRestorer,
-            DeliveryAckSender deliveryAcks) {
+            DeliveryAckSender deliveryAcks,
+            KeyTracker keyTracker) {
         this.elementRestorer = elementRestorer;
         this.deliveryAcks = deliveryAcks;
+        this.keyTracker = keyTracker;
         this.commands = commands;
         this.replyScheduler = replyScheduler;
         this.reads = reads;
@@ -77,7 +81,13 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         boolean atHead = replies.queue.head() == write;
         replies.guard().mustBeComplete(write.holdsBackLater);
         times.begin();
-        boolean ended = commands.run(call, context, write.responder, replies.guard(), sinkFor(write, atHead));
+        boolean ended;
+        keyTracker.beginCommand(write);
+        try {
+            ended = commands.run(call, context, write.responder, replies.guard(), sinkFor(write, atHead));
+        } finally {
+            keyTracker.endCommand(write);
+        }
         times.ran(write);
         if (ended) {
             completeWrite(write, context, atHead);

@@ -73,6 +73,12 @@ final class ConfigCommands {
         add(new NumberSetting(
                 "slowlog-log-slower-than", -1, Long.MAX_VALUE, () -> slow.slowerThan, v -> slow.slowerThan = v));
         add(new NumberSetting("slowlog-max-len", 0, Long.MAX_VALUE, () -> slow.maxEntries, v -> slow.maxEntries = v));
+        add(new NumberSetting(
+                "tracking-table-max-keys",
+                0,
+                Long.MAX_VALUE,
+                () -> counters.maxTrackedKeys,
+                v -> counters.maxTrackedKeys = v));
         transports.forEach(this::add);
         Providers.all(LiveSetting.class).forEach(this::add);
     }

@@ -97,7 +97,10 @@ final class InfoCommand {
         sections.put(
                 "Persistence",
                 lines(line -> line.accept("loading", client.runner().outOfServiceError() == null ? 0 : 1)));
-        sections.put("Stats", lines(this::stats));
+        sections.put("Stats", lines(line -> {
+            stats(line);
+            client.runner().keyTracker().reportStats(line);
+        }));
         sections.put("Replication", lines(this::replication));
         sections.put("CPU", lines(InfoCommand::cpu));
         sections.put(COMMANDS, lines(commands::lines));
@@ -162,6 +165,7 @@ final class InfoCommand {
         line.accept("connected_clients", counters.connected.get());
         line.accept("maxclients", maxClients.get());
         line.accept("blocked_clients", client.context().connections().blockedCount());
+        line.accept("tracking_clients", client.runner().keyTracker().clientCount());
     }
 
     private void memory(BiConsumer<String, Object> line) {

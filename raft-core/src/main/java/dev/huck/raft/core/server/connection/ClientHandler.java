@@ -8,6 +8,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.Replicator;
@@ -267,6 +268,7 @@ public final class ClientHandler
     }
 
     /** Whether the client has any subscription. Thread-safe. */
+    @Override
     public boolean isSubscribed() {
         return replies.subscribes();
     }
@@ -310,6 +312,39 @@ public final class ClientHandler
         return listens;
     }
 
+    @Override
+    public boolean track(@Nullable TrackingOptions options) {
+        if (options == null) {
+            stopTracking();
+            reply(ReplySink::ok);
+            return true;
+        }
+        if (!context.machine().reportsKeys()) {
+            error("ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF");
+            return false;
+        }
+        ConnectionPrincipal principal = caller.principal();
+        router.setTracking(true);
+        pipeline.enqueueBarrier(QueuedClientCommand.local(replies, sink -> {
+            runner.startTracking(replies, options, key -> principal == null || principal.mayReadKey(key));
+            sink.ok();
+        }));
+        return true;
+    }
+
+    private void stopTracking() {
+        if (router.isTracking()) {
+            router.setTracking(false);
+            pipeline.enqueueMandatory(
+                    QueuedClientCommand.local(replies, sink -> runner.keyTracker().stop(replies)));
+        }
+    }
+
+    @Override
+    public void setCacheable(boolean isCacheable) {
+        router.setCacheable(isCacheable);
+    }
+
     /** Counts an error reply by its code. Thread-safe. */
     @Override
     public void sentError(String code) {
@@ -320,6 +355,7 @@ public final class ClientHandler
     public void reset() {
         setReadOptions(ReadOptions.DEFAULT);
         caller.reset();
+        stopTracking();
         if (listens) {
             listens = false;
             pipeline.enqueueMandatory(
@@ -413,8 +449,9 @@ public final class ClientHandler
         return subscriptions;
     }
 
-    /** Ends all subscriptions of this connection. State machine thread only. */
+    /** Ends all subscriptions of this connection, and its tracking. State machine thread only. */
     private void unsubscribe() {
+        runner.keyTracker().stop(replies);
         if (subscriptions != null) {
             subscriptions.unsubscribeAll();
         }

@@ -82,6 +82,18 @@ final class CommandPipeline {
         }
     }
 
+    /** Adds a small operation that must not be rejected, and before which no later command may run. */
+    void enqueueBarrier(QueuedClientCommand operation) {
+        if (isClosed()) {
+            return;
+        }
+        holdBack(operation, true);
+        enqueueMandatory(operation);
+        if (!dropped && operation.holdsBackLater) {
+            forReplicator.add(operation);
+        }
+    }
+
     /** Queues an error reply, after the replies to earlier commands. */
     void error(String message) {
         error(message, sink -> sink.error(message));

@@ -46,6 +46,9 @@ final class CommandRouter {
     /** The connection's default read options, which any thread may set. */
     private volatile ReadOptions defaultReadOptions = ReadOptions.DEFAULT;
 
+    private boolean isTracking;
+    private boolean isCacheable = true;
+
     CommandRouter(
             ClientConnection connection,
             SharedConnectionContext context,
@@ -65,6 +68,25 @@ final class CommandRouter {
     /** Sets the default options for reads that specify no options. */
     void setReadOptions(ReadOptions options) {
         defaultReadOptions = options;
+    }
+
+    boolean isTracking() {
+        return isTracking;
+    }
+
+    /** Sets whether the client has tracking on for the following commands. */
+    void setTracking(boolean value) {
+        isTracking = value;
+    }
+
+    /** Sets whether the client may cache the following replies while it has tracking on. */
+    void setCacheable(boolean value) {
+        isCacheable = value;
+    }
+
+    private void markTracking(QueuedClientCommand operation) {
+        operation.isFromTrackingClient = isTracking;
+        operation.isCacheable = isTracking && isCacheable;
     }
 
     /** Routes a state machine command. Unset read options are taken from the connection's defaults. */
@@ -126,6 +148,7 @@ final class CommandRouter {
             case WRITE -> {
                 QueuedClientCommand write = QueuedClientCommand.write(replies, whole, routing);
                 write.rank = routing.mayBlock() ? QueuedClientCommand.LAST_RANK : QueuedClientCommand.NO_RANK;
+                markTracking(write);
                 pipeline.holdBack(write, routing.mayBlock());
                 pipeline.enqueueForReplicator(write, whole);
             }
@@ -155,7 +178,12 @@ final class CommandRouter {
         } else if (preparation != null) {
             CommandPreparer.PreparedExecution execution = context.preparer()
                     .newExecution(context, runner, replies, caller, preparation, withDefaults(requested));
-            QueuedClientCommand prepared = QueuedClientCommand.deferred(replies, execution::begin);
+            QueuedClientCommand prepared = QueuedClientCommand.deferred(replies, () -> {
+                // The command runs for an internal connection, so the keys that it reads are not tracked.
+                runner.keyTracker().onUntrackedReply(Objects.requireNonNull(replies.queue.head()));
+                return execution.begin();
+            });
+            markTracking(prepared);
             prepared.onClientLeft = execution::onClientLeft;
             pipeline.enqueuePrepared(prepared, command);
         }
@@ -206,7 +234,8 @@ final class CommandRouter {
                 options.minIndex(),
                 routing,
                 epoch);
-        read.dependsOnCaller = caller.wasInspected();
+        read.dependsOnCaller = caller.wasInspected() || isTracking;
+        markTracking(read);
         if (read.isForReplicator()) {
             pipeline.enqueueForReplicator(read, command);
         } else {

@@ -70,6 +70,7 @@ public final class ServerWiring implements ConnectedClients {
                 host.heap(),
                 host.metrics(),
                 counters.slowLog,
+                () -> counters.maxTrackedKeys,
                 users,
                 authenticator,
                 pubSub,

@@ -1,2 +1,2 @@
-/** This node's pub/sub subscribers and MONITOR clients, and the delivery of messages to them. */
+/** The messages that this node pushes to its clients: pub/sub messages, MONITOR lines and invalidations of caches. */
 package dev.huck.raft.core.server.pubsub;

@@ -163,6 +163,15 @@ public final class QueuedClientCommand implements ClientRequest {
      */
     public boolean dependsOnCaller;
 
+    /** Whether the client has tracking on, so that its own node must run the command. Set before it is queued. */
+    public boolean isFromTrackingClient;
+
+    /** Whether the client may cache the reply. Set before the operation is queued. */
+    public boolean isCacheable;
+
+    /** Runs directly after the reply has been written. State machine thread only. */
+    public @Nullable Runnable afterReply;
+
     /**
      * The start of the operation's timeouts, in nanoseconds: the arrival of a read, or the time at which a write was
      * ready to be dispatched.
@@ -410,6 +419,7 @@ public final class QueuedClientCommand implements ClientRequest {
         starter = null;
         local = null;
         recorded = null;
+        afterReply = null;
     }
 
     /** Starts the asynchronous work of a local operation, and turns its result into a reply. */

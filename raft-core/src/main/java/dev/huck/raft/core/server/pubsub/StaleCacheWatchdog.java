@@ -1,0 +1,65 @@
+package dev.huck.raft.core.server.pubsub;
+
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.server.machine.StalenessTracker;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps invalidating the whole caches of this node's clients while the node can't confirm that its state is recent,
+ * because a node that is cut off or lags behind does not see the changes. State machine thread only.
+ */
+public final class StaleCacheWatchdog {
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** This is longer than a usual election, so that the caches survive a leader change. */
+    private static final long MAX_STALENESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final KeyTracker tracker;
+    private final StalenessTracker staleness;
+    private final Replicator replicator;
+    private final LongSupplier clock;
+    private final BiConsumer<Long, Runnable> timer;
+    private boolean isRunning;
+    private long startedAt;
+
+    /**
+     * Creates a watchdog that is not running.
+     *
+     * @param clock returns monotonic time in nanoseconds
+     * @param timer runs a task in a batch of the state machine thread, after a delay in nanoseconds
+     */
+    public StaleCacheWatchdog(
+            KeyTracker tracker,
+            StalenessTracker staleness,
+            Replicator replicator,
+            LongSupplier clock,
+            BiConsumer<Long, Runnable> timer) {
+        this.tracker = tracker;
+        this.staleness = staleness;
+        this.replicator = replicator;
+        this.clock = clock;
+        this.timer = timer;
+    }
+
+    /** Starts the checks, which end when no client tracks keys. */
+    public void start() {
+        if (!isRunning) {
+            startedAt = clock.getAsLong();
+            check();
+        }
+    }
+
+    private void check() {
+        isRunning = tracker.hasClients();
+        if (isRunning) {
+            long oldestAllowed = clock.getAsLong() - MAX_STALENESS_NANOS;
+            if (oldestAllowed - startedAt > 0 && !staleness.isFreshAsOf(oldestAllowed)) {
+                tracker.allChanged();
+            }
+            replicator.requestCommitIndex();
+            timer.accept(CHECK_INTERVAL_NANOS, this::check);
+        }
+    }
+}

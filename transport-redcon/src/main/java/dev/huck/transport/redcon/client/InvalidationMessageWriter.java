@@ -1,0 +1,56 @@
+package dev.huck.transport.redcon.client;
+
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.TrackingOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a caching client's invalidation messages to its own connection, or to the connection that it redirects to. */
+record InvalidationMessageWriter(RespConnection own, ClientTrackingSettings settings)
+        implements TrackingOptions.InvalidationWriter {
+    private static final String RESP2_CHANNEL = "__redis__:invalidate";
+
+    @Override
+    public void write(ReplySink sink, @Nullable List<byte[]> keys) {
+        RespConnection target = settings.redirect();
+        if (target == null) {
+            write(own, false, sink, keys);
+        } else if (!settings.isRedirectBroken()) {
+            target.socket().runLater(() -> redirect(target, keys));
+        } else if (own.buffer().isResp3()) {
+            sink.push(2);
+            sink.text("tracking-redir-broken");
+            sink.integer(target.id());
+        }
+    }
+
+    /** Queues the message among the target's replies, because the engine's thread may not write to an idle connection. */
+    private static void redirect(RespConnection target, @Nullable List<byte[]> keys) {
+        Session session = target.info().session();
+        if (session != null && !target.stopped() && target.socket().isOpen()) {
+            session.reply(sink -> write(target, session.isSubscribed(), sink, keys));
+            session.flush();
+        }
+    }
+
+    /** Writes nothing to a RESP2 connection that would take the message for a reply. */
+    private static void write(RespConnection to, boolean isSubscribed, ReplySink sink, @Nullable List<byte[]> keys) {
+        if (to.buffer().isResp3()) {
+            sink.push(2);
+            sink.text("invalidate");
+        } else if (isSubscribed) {
+            sink.push(3);
+            sink.text("message");
+            sink.text(RESP2_CHANNEL);
+        } else {
+            return;
+        }
+        if (keys == null) {
+            sink.nil();
+        } else {
+            sink.array(keys.size());
+            keys.forEach(sink::bulk);
+        }
+    }
+}
