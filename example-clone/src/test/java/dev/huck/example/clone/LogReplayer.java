@@ -1,0 +1,260 @@
+package dev.huck.example.clone;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.huck.harness.RecordedReply;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.api.Mutation;
+import dev.huck.raft.api.Permission;
+import dev.huck.raft.api.Query;
+import dev.huck.raft.api.ReadHandler;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies log entries to a clone and describes all their effects. This class also runs with the jars of the latest
+ * release, so it may use only the API of that release.
+ */
+final class LogReplayer {
+    private final Machine machine;
+    private final int version;
+
+    LogReplayer(Machine machine, int version) {
+        this.machine = machine;
+        this.version = version;
+    }
+
+    /** Whether a node would write a command of its client to the log as it is. */
+    static boolean isLoggedUnchanged(Machine router, byte[] command) {
+        EntryContext routing = new LogReplayer(router, 0).new EntryContext(new Caller() {}, 0, 0);
+        try {
+            router.command(routing, Command.decode(ByteBuffer.wrap(command)));
+        } catch (CommandException | MissingArgumentException | IllegalStateException e) {
+            return false; // The command is invalid, or depends on the state of a connection.
+        }
+        return routing.isWrite;
+    }
+
+    /**
+     * Applies an entry and returns its effects. A command that blocks is tried once more and then times out.
+     *
+     * @param command an encoded command; empty for an entry that only advances the time
+     */
+    String apply(long index, long nanos, byte[] command) throws IOException {
+        EntryContext context = new EntryContext(Caller.NONE, index, nanos);
+        if (machine.nextTick() <= nanos) {
+            machine.tick(context);
+        }
+        for (int attempt = 0; command.length > 0 && (attempt == 0 || context.isBlocked); attempt++) {
+            context.attempt = attempt;
+            context.isBlocked = false;
+            context.reply = new RecordedReply();
+            try {
+                machine.command(context, Command.decode(ByteBuffer.wrap(command)));
+            } catch (CommandException | MissingArgumentException e) {
+                context.reply = RecordedReply.error(e);
+            }
+        }
+        return context.reply.resp3Tokens() + " " + context.reply.resp2Tokens() + " " + context.effects + " next tick "
+                + machine.nextTick();
+    }
+
+    byte[] snapshot() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Snapshot snapshot = machine.snapshot();
+        snapshot.writeTo(new DataOutputStream(bytes));
+        snapshot.discard();
+        return bytes.toByteArray();
+    }
+
+    static byte[] encode(Command command) {
+        ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
+        command.encode(bytes);
+        return bytes.array();
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, ISO_8859_1);
+    }
+
+    private final class EntryContext implements Applier, WriteContext {
+        private final Caller caller;
+        private final long index;
+        private final long nanos;
+        private final RandomGenerator random;
+        private final List<String> effects = new ArrayList<>();
+        private RecordedReply reply = new RecordedReply();
+        private byte[] kept = {};
+        private int attempt;
+        private boolean isWrite;
+        private boolean mayBlock;
+        private boolean isBlocked;
+
+        EntryContext(Caller caller, long index, long nanos) {
+            this.caller = caller;
+            this.index = index;
+            this.nanos = nanos;
+            random = new SplittableRandom(nanos);
+        }
+
+        @Override
+        public void write(WriteHandler handler, Command command) {
+            isWrite = true;
+            try {
+                if (caller == Caller.NONE) {
+                    handler.run(this, command, reply);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void writeOrWait(WriteHandler handler, Command command) {
+            mayBlock = true;
+            write(handler, command);
+        }
+
+        @Override
+        public <R> void write(Mutation<R> mutate, Responder<R> respond) {
+            throw new AssertionError("the clone's commands are handlers");
+        }
+
+        @Override
+        public <R> void read(Query<R> query, Responder<R> respond) {
+            throw new AssertionError("the clone's commands are handlers");
+        }
+
+        @Override
+        public void read(ReadHandler handler, Command command) {
+            effects.add("read");
+        }
+
+        @Override
+        public void reply(Consumer<Reply> respond) {
+            effects.add("local reply");
+        }
+
+        @Override
+        public void replace(Command other) {
+            effects.add("replaced");
+        }
+
+        @Override
+        public void prepare(Callable<Command> work) {
+            effects.add("prepared");
+        }
+
+        @Override
+        public Caller caller() {
+            return caller;
+        }
+
+        @Override
+        public Permission permission(@Nullable String user, Command command, boolean isTried) {
+            return machine.commands().spec(command) == null ? Permission.UNKNOWN_COMMAND : Permission.GRANTED;
+        }
+
+        @Override
+        public boolean await(Duration timeout, byte[]... topics) {
+            effects.add("await " + timeout + Arrays.deepToString(topics));
+            isBlocked = mayBlock && attempt < 2;
+            return isBlocked;
+        }
+
+        @Override
+        public boolean hasWaited() {
+            return attempt > 0;
+        }
+
+        @Override
+        public void keep(byte[] note) {
+            kept = note.clone();
+            effects.add("keep " + text(note));
+        }
+
+        @Override
+        public byte[] kept() {
+            return kept.clone();
+        }
+
+        @Override
+        public void ifUndelivered(Supplier<List<Command>> writes) {
+            writes.get().forEach(write -> effects.add("if undelivered " + text(encode(write))));
+        }
+
+        @Override
+        public boolean ifDelivered(Command write) {
+            effects.add("if delivered " + text(encode(write)));
+            return true;
+        }
+
+        @Override
+        public void signal(byte[] topic) {
+            effects.add("signal " + text(topic));
+        }
+
+        @Override
+        public void signalAll(byte[] topic) {
+            effects.add("signal all " + text(topic));
+        }
+
+        @Override
+        public void publish(byte[] channel, byte[] message) {
+            effects.add("publish " + text(channel) + " " + text(message));
+        }
+
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+
+        @Override
+        public long term() {
+            return 1;
+        }
+
+        @Override
+        public int ordinal() {
+            return 0;
+        }
+
+        @Override
+        public int version() {
+            return version;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return random;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.huck.example.clone;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.example.clone.ReleasedCloneProcess.LogEntry;
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Machine;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Applies the same random log entries to the released clone and to the current one, as in a rolling upgrade, and
+ * compares every reply, published message and snapshot. {@code -Dhuck.released.seeds=N} runs more seeds, from
+ * {@code -Dhuck.released.from}.
+ */
+@Tag("ci")
+class ReleasedBuildComparisonTest {
+    private static final String RELEASE = "63946c33";
+    private static final int REQUESTS = 2_000;
+    private static final int SNAPSHOT_INTERVAL = 100;
+
+    @TestFactory
+    Stream<DynamicTest> entriesOfEarlierCommandVersionsHaveTheSameEffectsAsInTheRelease() throws IOException {
+        ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE);
+        long from = Long.getLong("huck.released.from", 1);
+        return LongStream.range(from, from + Integer.getInteger("huck.released.seeds", 4))
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> compare(released, seed)))
+                .onClose(released::close);
+    }
+
+    private static void compare(ReleasedCloneProcess released, long seed) throws IOException {
+        // A cluster stays at version 2 if a node has no script engine.
+        int version = seed % 8 == 4 ? CommandVersionGate.REDIS_7_0_VERSION : CommandVersionGate.SCRIPTS_VERSION;
+        RandomGenerator random = new SplittableRandom(seed);
+        released.reset(version);
+        Machine machine = new CloneMachine();
+        LogReplayer current = new LogReplayer(machine, version);
+        List<LogEntry> log = log(random, version);
+        int applied = 0;
+        for (int from = 0; from < log.size(); from += SNAPSHOT_INTERVAL) {
+            List<LogEntry> batch = log.subList(from, Math.min(log.size(), from + SNAPSHOT_INTERVAL));
+            Iterator<String> allExpected = released.apply(batch).iterator();
+            for (LogEntry entry : batch) {
+                String expected = allExpected.next();
+                if (!expected.isEmpty()) {
+                    String effects = current.apply(entry.index(), entry.nanos(), entry.command());
+                    assertEquals(expected, effects, () -> "seed " + seed + ", " + describe(entry));
+                    applied++;
+                }
+            }
+            assertArrayEquals(released.snapshot(), current.snapshot(), "seed " + seed + ", entries from " + from);
+        }
+        assertTrue(applied > REQUESTS / 3, "only " + applied + " entries");
+        assertSnapshotContinuesLikeTheLog(released.snapshot(), machine, log.get(log.size() - 1), random);
+    }
+
+    /** After the upgrade, a node that restored the release's snapshot must agree with a node that applied the log. */
+    private static void assertSnapshotContinuesLikeTheLog(
+            byte[] snapshot, Machine machine, LogEntry last, RandomGenerator random) throws IOException {
+        Machine restored = new CloneMachine();
+        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        LogReplayer fromSnapshot = new LogReplayer(restored, CommandVersionGate.REDIS_7_4_VERSION);
+        LogReplayer fromLog = new LogReplayer(machine, CommandVersionGate.REDIS_7_4_VERSION);
+        assertArrayEquals(snapshot, fromLog.snapshot());
+        List<LogEntry> log = log(random, CommandVersionGate.REDIS_7_4_VERSION);
+        for (LogEntry entry : log.stream().filter(LogEntry::isLogged).toList()) {
+            long index = last.index() + entry.index();
+            long nanos = last.nanos() + entry.nanos() - log.get(0).nanos() + 1;
+            assertEquals(
+                    fromLog.apply(index, nanos, entry.command()),
+                    fromSnapshot.apply(index, nanos, entry.command()),
+                    () -> "after the upgrade, " + describe(entry));
+        }
+        assertArrayEquals(fromLog.snapshot(), fromSnapshot.snapshot());
+    }
+
+    /**
+     * Returns the entries that random requests become at two current nodes, of which one does not know the cluster's
+     * command version yet. Commands that become no entry are included, because the release may log them.
+     */
+    private static List<LogEntry> log(RandomGenerator random, int version) {
+        SynchronousTestNode informed = new SynchronousTestNode(new CloneMachine());
+        SynchronousTestNode justStarted = new SynchronousTestNode(new CloneMachine());
+        informed.version(version);
+        justStarted.version(version);
+        justStarted.hasJustStarted();
+        LoggedRequestGenerator requests = new LoggedRequestGenerator(random);
+        List<LogEntry> log = new ArrayList<>();
+        long nanos = informed.clock() * 1_000_000;
+        for (int i = 0; i < REQUESTS; i++) {
+            nanos += random.nextInt(20_000_000);
+            SynchronousTestNode node = random.nextInt(4) == 0 ? informed : justStarted;
+            int logged = node.log().size();
+            List<Command> request = requests.next();
+            request.forEach(node::ask);
+            for (SynchronousTestNode.LoggedCommand entry :
+                    node.log().subList(logged, node.log().size())) {
+                log.add(new LogEntry(log.size() + 1, ++nanos, entry.command(), true));
+            }
+            if (node.log().size() == logged && request.size() == 1) {
+                log.add(new LogEntry(log.size() + 1, ++nanos, LogReplayer.encode(request.get(0)), false));
+            }
+        }
+        return log;
+    }
+
+    private static String describe(LogEntry entry) {
+        String text = entry.command().length == 0
+                ? "tick"
+                : RandomCommandGenerator.spelled(Command.decode(ByteBuffer.wrap(entry.command())));
+        return "entry " + entry.index() + ": " + text;
+    }
+}
