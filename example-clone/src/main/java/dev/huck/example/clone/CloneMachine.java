@@ -122,8 +122,10 @@ public final class CloneMachine implements Machine {
             versionGate.rejectIfOldMembers(caller);
             Command inner = SelectedDatabaseApplier.unwrap(commands, command);
             int number = NumericArguments.database(command, 0);
-            commands.dispatch(
-                    new SelectedDatabaseApplier(applier, database, commands, versionGate, number, command), inner);
+            versionGate.dispatch(
+                    commands,
+                    new SelectedDatabaseApplier(applier, database, commands, versionGate, number, command),
+                    inner);
         } else if (caller.database() == 0) {
             handle(applier, command);
         } else {

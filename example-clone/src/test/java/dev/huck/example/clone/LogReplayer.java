@@ -7,6 +7,8 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -175,7 +178,17 @@ final class LogReplayer {
 
         @Override
         public Permission permission(@Nullable String user, Command command, boolean isTried) {
-            return machine.commands().spec(command) == null ? Permission.UNKNOWN_COMMAND : Permission.GRANTED;
+            CommandSpec spec = machine.commands().spec(command);
+            if (spec == null) {
+                return Permission.UNKNOWN_COMMAND;
+            }
+            if (user != null && isTried) { // The engine decides by the command's categories and keys.
+                effects.add("categories " + new TreeSet<>(spec.allCategories()));
+                for (KeySpec keys : spec.keySpecs()) {
+                    effects.add("keys " + new TreeSet<>(keys.access()) + Arrays.toString(keys.places(command)));
+                }
+            }
+            return Permission.GRANTED;
         }
 
         @Override

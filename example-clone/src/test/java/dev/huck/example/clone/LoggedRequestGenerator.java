@@ -124,6 +124,10 @@ final class LoggedRequestGenerator {
         for (int i = 0; i < command.count(); i++) {
             words.add(command.bytes(i));
         }
+        if (choice < 10) {
+            words.addAll(0, List.of("restricted-user", "EVAL"));
+            return Command.of("script-as", words.toArray());
+        }
         return Command.of("EVAL", words.toArray());
     }
 

@@ -9,17 +9,31 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests commands that the first release lacks, in a cluster in which some nodes still run that release. */
+/** Tests commands that a release lacks, in a cluster in which some nodes still run that release. */
 @Tag("long")
 class MixedVersionCommandsIT {
     private static final String OLDER =
             "ERR not done: some nodes of this cluster are older and lack this command, or an"
                     + " option of it; update them, then try again";
+
+    /** Stores an order, the reply of a new command, and whether a new command and a new node command are known. */
+    private static final String VERSION_DEPENDENT_SCRIPT =
+            """
+            local reply = redis.pcall('DELIFEQ', 'lock', 'owner')
+            local result = table.concat({
+                table.concat(redis.call('SMEMBERS', 'set'), ','),
+                type(reply) == 'table' and reply.err or reply,
+                tostring((pcall(redis.acl_check_cmd, 'DELIFEQ', 'lock', 'owner'))),
+                tostring((pcall(redis.acl_check_cmd, 'WAITAOF', 0, 0, 0)))}, ' ')
+            redis.call('SET', KEYS[1], result)
+            return result
+            """;
 
     @TempDir
     Path folder;
@@ -63,7 +77,47 @@ class MixedVersionCommandsIT {
             second.terminate();
             second.program(release).launch();
             assertTrue(second.awaitExit() != 0, "a node of the release can't follow any more");
-            assertTrue(second.stderr().contains("version 3"), second.stderr());
+            assertTrue(second.stderr().contains("version 4"), second.stderr());
+        }
+    }
+
+    @Test
+    void scriptsBehaveAsInTheSecondReleaseUntilAllNodesAreUpdated() throws Exception {
+        List<String> release = RecordedReleaseFiles.all().get(1).cloneCommand();
+        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            // With low consistency, each node answers a read from the data that it has computed itself.
+            List<String> options = new ArrayList<>(ClusterProcesses.LONG_TIMEOUTS);
+            options.addAll(List.of("--consistency", "low"));
+            NodeProcess old = cluster.prepare(options).program(release).start();
+            List<String> joining = List.of("-j", old.address(), "--consistency", "low");
+            NodeProcess updated = cluster.prepare(joining).start();
+            cluster.prepare(joining).start();
+            cluster.awaitVoters(3);
+            transferLeadershipTo(cluster, updated);
+
+            assertEquals(2L, updated.ask("SADD", "set", "9", "10"));
+            assertEquals(new RespTestClient.ErrorReply(OLDER), updated.ask("DELIFEQ", "lock", "owner"));
+            String before = "10,9 ERR Unknown Redis command called from script false false";
+            for (NodeProcess node : List.of(updated, old)) {
+                assertEquals(before, node.ask("EVAL", VERSION_DEPENDENT_SCRIPT, "1", "before"));
+            }
+
+            cluster.awaitCaughtUp();
+            for (NodeProcess node : cluster.nodes()) {
+                assertEquals(before, node.ask("GET", "before"));
+            }
+
+            assertEquals(0, old.terminate(), old.stderr());
+            old.useCurrentBuild().start();
+            ClusterProcesses.await(
+                    "the new commands",
+                    () -> Long.valueOf(0).equals(updated.ask("DELIFEQ", "lock", "owner")) ? updated : null);
+            assertEquals("9,10 0 true true", old.ask("EVAL", VERSION_DEPENDENT_SCRIPT, "1", "after"));
+            cluster.awaitCaughtUp();
+            assertEquals(before, old.ask("GET", "before"));
+            for (NodeProcess node : cluster.nodes()) {
+                assertFalse(node.stderr().contains("differ"), node.stderr());
+            }
         }
     }
 

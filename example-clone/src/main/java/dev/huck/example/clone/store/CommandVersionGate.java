@@ -9,6 +9,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,18 @@ public final class CommandVersionGate {
         return context instanceof WriteContext write && write.version() < REDIS_7_4_VERSION;
     }
 
+    /** Whether the command version of a log entry does not have a command of this name. */
+    public static boolean lacksCommand(WriteContext context, Command command) {
+        return isBeforeRedis74(context) && Redis74Syntax.isNewCommand(command);
+    }
+
+    /** Returns those of the commands whose names the command version of a log entry has. */
+    public static List<Command> knownCommands(WriteContext context, List<Command> commands) {
+        return isBeforeRedis74(context)
+                ? commands.stream().filter(each -> !lacksCommand(context, each)).toList()
+                : commands;
+    }
+
     /** Fails a command within a log entry if the entry's command version lacks the command or one of its options. */
     public static void requireKnownSyntax(WriteContext context, Command command) {
         CommandException error = isBeforeRedis74(context) ? Redis74Syntax.earlierError(command) : null;
@@ -69,7 +82,7 @@ public final class CommandVersionGate {
     public static void checkSyntaxBeforeProposal(Caller caller, Command command) {
         int inUse = caller.version();
         if (inUse != 0 && inUse < REDIS_7_4_VERSION && Redis74Syntax.earlierError(command) != null) {
-            throw oldMembersError();
+            throw inUse == REDIS_7_0_VERSION ? noScriptEngineError() : oldMembersError();
         }
     }
 
@@ -105,6 +118,11 @@ public final class CommandVersionGate {
         if (inUse != 0 && inUse < REDIS_7_0_VERSION) {
             throw oldMembersError();
         }
+    }
+
+    private static CommandException noScriptEngineError() {
+        return new CommandException("ERR not done: some nodes of this cluster can't run scripts, and then also lack the"
+                + " commands and options that are newer than Redis 7.0; their logs say why");
     }
 
     private static CommandException oldMembersError() {

@@ -318,7 +318,7 @@ public final class TransactionCommands {
 
     private void run(WriteContext context, Command command, Reply reply) throws IOException {
         LoggedTransaction parts = LoggedTransaction.of(command);
-        eviction.admitTransaction(parts.commands);
+        eviction.admitTransaction(CommandVersionGate.knownCommands(context, parts.commands));
         for (WatchedKey watched : parts.watched) {
             if (database.isChangedAfter(watched.since, context, watched.database, watched.key)) {
                 reply.nilArray();
