@@ -1,17 +1,26 @@
 package dev.huck.server;
 
 import dev.huck.raft.api.internal.Texts;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Parses a configuration file with one setting per line: {@code durability medium}, {@code durability = medium} or, as
  * on the command line, {@code --durability=medium}. A {@code #} at the start of a line or after a space begins a
- * comment. A value may be quoted; there are no escape sequences.
+ * comment. A value may be quoted; there are no escape sequences. Lines with a {@link RedisDirective}
+ * follow Redis's rules instead.
  */
 final class ConfigurationFile {
     /**
@@ -23,11 +32,23 @@ final class ConfigurationFile {
     private static final Pattern COMMENT = pattern("(?:^|\\s)#.*");
     private static final String CURLY_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
-    private final CommandLineSyntax syntax;
-    private final Map<String, SettingValue> settings = new LinkedHashMap<>();
+    /** The settings that Redis has too. In a file with Redis directives, their last line counts. */
+    private static final Set<String> SHARED_WITH_REDIS = Set.of("port", "dir", "loglevel");
 
-    private ConfigurationFile(CommandLineSyntax syntax) {
+    private final CommandLineSyntax syntax;
+    private final UsageErrors mistakes;
+    private final Map<String, SettingValue> settings = new LinkedHashMap<>();
+    private final RedisConfiguration redis;
+    /** The included files that are being read. */
+    private final Set<String> including = new HashSet<>();
+
+    private boolean isRedisFile;
+
+    /** Creates a configuration without settings. */
+    ConfigurationFile(CommandLineSyntax syntax, UsageErrors mistakes) {
         this.syntax = syntax;
+        this.mistakes = mistakes;
+        this.redis = new RedisConfiguration(settings, mistakes);
     }
 
     /** Compiles a pattern in which {@code \s} matches every kind of Unicode space. */
@@ -41,21 +62,67 @@ final class ConfigurationFile {
      * @param file the setting whose value is the file's path
      * @param syntax the definitions of all settings
      * @param mistakes collects the errors in the file, with their line numbers
-     * @return the values by name
      * @throws UsageException if the file can't be read
      */
-    static Map<String, SettingValue> read(SettingValue file, CommandLineSyntax syntax, UsageErrors mistakes) {
-        ConfigurationFile reader = new ConfigurationFile(syntax);
-        int number = 0;
-        for (String line : TextFileReader.text(file).lines().toList()) {
-            number++;
-            String place = file.value() + ":" + number;
-            String text = Texts.trimmed(line);
+    static ConfigurationFile read(SettingValue file, CommandLineSyntax syntax, UsageErrors mistakes) {
+        ConfigurationFile reader = new ConfigurationFile(syntax, mistakes);
+        reader.parse(file);
+        reader.redis.translate();
+        return reader;
+    }
+
+    /** The values of Huck's settings by name, including those that Redis directives give. */
+    Map<String, SettingValue> settings() {
+        return settings;
+    }
+
+    RedisConfiguration redis() {
+        return redis;
+    }
+
+    private void parse(SettingValue file) {
+        List<String> lines =
+                TextFileReader.text(file).lines().map(Texts::trimmed).toList();
+        isRedisFile |= lines.stream().map(LINE::matcher).anyMatch(line -> line.matches() && isRedisDirective(line));
+        for (int i = 0; i < lines.size(); i++) {
+            String place = file.value() + ":" + (i + 1);
+            String text = lines.get(i);
             if (!text.isEmpty() && !text.startsWith("#")) {
-                mistakes.collect(() -> reader.parseLine(place, text));
+                mistakes.collect(() -> parseLine(place, text));
             }
         }
-        return reader.settings;
+    }
+
+    private static String name(Matcher line) {
+        return line.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private boolean isRedisDirective(Matcher line) {
+        return !syntax.names().contains(name(line)) && RedisDirectiveTable.contains(name(line));
+    }
+
+    /** Reads the files that an {@code include} names. The last part of the path may have wildcards. */
+    private void include(RedisDirective line) {
+        String path = redis.path(line);
+        int slash = path.lastIndexOf('/') + 1;
+        List<String> files = new ArrayList<>();
+        if (path.substring(slash).matches(".*[*?\\[].*")) {
+            try (DirectoryStream<Path> found =
+                    Files.newDirectoryStream(Path.of(path.substring(0, slash)), path.substring(slash))) {
+                found.forEach(each -> files.add(each.toString()));
+            } catch (IOException | IllegalArgumentException e) {
+                throw line.invalid("the files can't be listed: " + e);
+            }
+        } else {
+            files.add(path);
+        }
+        for (String file : files.stream().sorted().toList()) {
+            if (!including.add(file)) {
+                throw line.invalid(file + " includes itself");
+            }
+            mistakes.collect(() -> parse(line.asSetting(file, false)));
+            including.remove(file);
+        }
     }
 
     private void parseLine(String place, String text) {
@@ -63,14 +130,23 @@ final class ConfigurationFile {
         if (!setting.matches()) {
             throw new UsageException(place + ": not a setting; write a name, a space and a value");
         }
-        String name = setting.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
+        String name = name(setting);
+        if (isRedisDirective(setting)) {
+            RedisDirective directive = RedisDirective.parse(place, name, text.substring(setting.end(1)));
+            if (name.equals("include")) {
+                include(directive);
+            } else {
+                redis.add(directive);
+            }
+            return;
+        }
         if (!syntax.names().contains(name)) {
             // The message omits the value, which may be a password.
             throw new UsageException(
                     place + ": unknown setting '" + setting.group(1) + "'" + syntax.suggestion("", name));
         }
         if (name.equals(Setting.CONFIG.longName())) {
-            throw new UsageException(place + ": a configuration file can't include another one");
+            throw new UsageException(place + ": a configuration file can't include another one with config; use include");
         }
         String written = setting.group(2) == null ? "" : setting.group(2);
         if (syntax.isSecret(name)
@@ -88,8 +164,8 @@ final class ConfigurationFile {
             throw new UsageException(place + ": " + name + " has no value");
         }
         SettingValue given = new SettingValue(place + ": " + name, value, SettingSource.FILE, syntax.isSecret(name));
-        SettingValue earlier = settings.putIfAbsent(name, given);
-        if (earlier != null) {
+        SettingValue earlier = settings.put(name, given);
+        if (earlier != null && !(isRedisFile && SHARED_WITH_REDIS.contains(name))) {
             if (!name.equals(Setting.JOIN.longName())) {
                 throw new UsageException(place + ": " + name + " is set twice");
             }

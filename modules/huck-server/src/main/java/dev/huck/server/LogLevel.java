@@ -37,6 +37,9 @@ enum LogLevel {
 
     static LogLevel of(SettingValue given) {
         String wanted = given.value().toLowerCase(Locale.ROOT);
+        if (wanted.equals("nothing")) {
+            return QUIET; // This is Redis's name for the level.
+        }
         for (LogLevel level : values()) {
             if (wanted.equals(level.toString()) || wanted.equals(level.alias)) {
                 return level;

@@ -13,8 +13,13 @@ import java.util.Set;
  * @param settings the values by long option name
  * @param actions the requested actions, such as {@code help}, that replace running a node
  * @param visibleSecrets the names of the secrets that every user of the host can read in the process list
+ * @param redis the Redis directives in the configuration file
  */
-record ResolvedSettings(Map<String, SettingValue> settings, Set<String> actions, List<String> visibleSecrets) {
+record ResolvedSettings(
+        Map<String, SettingValue> settings,
+        Set<String> actions,
+        List<String> visibleSecrets,
+        RedisConfiguration redis) {
     private static final String VARIABLE_PREFIX = "HUCK_";
     /**
      * The prefix of the environment variables in which the launcher script passes secrets that it removed from the
@@ -54,12 +59,13 @@ record ResolvedSettings(Map<String, SettingValue> settings, Set<String> actions,
         }
         Set<String> actions = Set.copyOf(options.keySet());
         SettingValue file = found.get(Setting.CONFIG.longName());
-        if (file != null && actions.stream().noneMatch(ACTIONS_WITHOUT_CONFIG_FILE::contains)) {
-            ConfigurationFile.read(requireDecodable(file), syntax, mistakes).forEach(found::putIfAbsent);
-        }
+        ConfigurationFile read = file != null && actions.stream().noneMatch(ACTIONS_WITHOUT_CONFIG_FILE::contains)
+                ? ConfigurationFile.read(requireDecodable(file), syntax, mistakes)
+                : new ConfigurationFile(syntax, mistakes);
+        read.settings().forEach(found::putIfAbsent);
         found.values().forEach(value -> mistakes.collect(() -> requireDecodable(value)));
         mistakes.collect(() -> FlagAlias.resolve(found));
-        return new ResolvedSettings(found, actions, visibleSecrets);
+        return new ResolvedSettings(found, actions, visibleSecrets, read.redis());
     }
 
     /** The environment variable of a setting. */

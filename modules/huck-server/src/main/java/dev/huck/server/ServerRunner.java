@@ -90,12 +90,17 @@ final class ServerRunner {
                 out.print(new SettingsPrinter(server, arguments, options));
                 return STOPPED;
             }
+            RedisConfiguration redis = arguments.redis();
+            redis.check(options, () -> hasData(options));
+            if (!redis.ignored().isEmpty()) {
+                LOG.warn("these Redis directives are ignored: {}", String.join(", ", redis.ignored()));
+            }
             if (arguments.isCheck()) {
                 ConfigChecker.check(arguments, options);
                 out.println("the settings are valid");
                 return STOPPED;
             }
-            return serve(options, arguments.isInitOnly());
+            return serve(options, redis, arguments.isInitOnly());
         } catch (UsageException e) {
             String.valueOf(e.getMessage()).lines().forEach(this::printError);
             return USAGE_ERROR;
@@ -120,12 +125,12 @@ final class ServerRunner {
                 : server.name + " " + server.version + " on Huck " + huck + ", Java " + Runtime.version();
     }
 
-    private int serve(Options options, boolean initOnly) {
+    private int serve(Options options, RedisConfiguration redis, boolean initOnly) {
         try (SystemdNotifier systemd = SystemdNotifier.of(environment)) {
             int end;
             do {
                 ending.set(false);
-                end = serve(options, initOnly, systemd);
+                end = serve(options, redis, initOnly, systemd);
             } while (end == INVITED);
             return end;
         } catch (Error e) {
@@ -149,7 +154,8 @@ final class ServerRunner {
         }
     }
 
-    private int serve(Options options, boolean initOnly, SystemdNotifier systemd) {
+    private int serve(Options options, RedisConfiguration redis, boolean initOnly, SystemdNotifier systemd) {
+        boolean isNewNode = !redis.replicated().isEmpty() && !hasData(options);
         Node node;
         try {
             node = opener.apply(options, server.machine);
@@ -168,6 +174,11 @@ final class ServerRunner {
         boolean hasData = hasData(options);
         Thread stopper = new Thread(() -> stop(node, systemd, options), "huck-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
+        StartupConfigSetter config = StartupConfigSetter.start(redis, node, options, isNewNode);
+        // A node that needs no other node to create its cluster has its settings before it is announced as ready.
+        if (options.join().isEmpty() && options.discover().isEmpty()) {
+            config.awaitApplied();
+        }
         systemd.onListening(node);
         out.println("listening on " + node.address());
         out.flush();
@@ -179,6 +190,7 @@ final class ServerRunner {
                 return FAILED;
             }
             if (initOnly) {
+                config.awaitApplied();
                 node.close();
             }
             node.awaitClose();

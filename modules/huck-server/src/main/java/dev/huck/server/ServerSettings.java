@@ -73,6 +73,10 @@ final class ServerSettings {
         return resolved.hasAction(CommandLineSyntax.PRINT);
     }
 
+    RedisConfiguration redis() {
+        return resolved.redis();
+    }
+
     /** Warns about secrets that other users of this host can read. */
     void warnOfVisibleSecrets() {
         new SecretExposureCheck(resolved.visibleSecrets(), given).warn();
@@ -165,6 +169,7 @@ final class ServerSettings {
         secret(Setting.AUTH, Setting.AUTH_FILE, options::password);
         secret(Setting.PEER_SECRET, Setting.PEER_SECRET_FILE, options::peerSecret);
         secret(Setting.PEER_SECRET_BEFORE, Setting.PEER_SECRET_BEFORE_FILE, options::peerSecretBefore);
+        redis().assignRemaining(server.machine);
         errors.throwIfAny();
         try {
             return options.build();

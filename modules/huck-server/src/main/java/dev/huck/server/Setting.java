@@ -28,7 +28,7 @@ enum Setting {
     READMIT("", "with an empty directory, replace the unreachable member that has this node's id or address"),
     RESTORE("file", "with an empty directory, create a new cluster from this backup"),
     INIT_RUN_QUIT("", "exit as soon as the node has created or joined a cluster"),
-    CONFIG("file", "read settings from this file, one per line, as in 'durability medium'"),
+    CONFIG("file", "read settings from this file, one per line, as in 'durability medium'; a redis.conf works too"),
     ENGINE("name", "consensus engine (default: the engine of the existing directory, else raft, Huck's own engine)"),
     BACKEND("name", "log store: " + Setting.BACKENDS + " (default: the store of the existing directory, else segment)"),
     DURABILITY(

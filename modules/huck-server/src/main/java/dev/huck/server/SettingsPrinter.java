@@ -55,6 +55,11 @@ final class SettingsPrinter {
                 print(setting);
             }
         }
+        RedisConfiguration redis = arguments.redis();
+        // A comment can't follow a Redis directive on its line.
+        Stream.concat(redis.replicated().stream(), redis.local().stream())
+                .forEach(line -> text.append(originComment(line.place()).stripLeading())
+                        .append(line.name() + " \"" + line.value() + "\"\n"));
         return text.toString();
     }
 

@@ -12,8 +12,12 @@ final class UsageErrors {
         try {
             step.run();
         } catch (UsageException e) {
-            messages.add(String.valueOf(e.getMessage()));
+            add(e);
         }
+    }
+
+    void add(UsageException error) {
+        messages.add(String.valueOf(error.getMessage()));
     }
 
     /**

@@ -1,0 +1,74 @@
+package dev.huck.matrix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.raft.api.Result;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks when the replicated settings of a {@code redis.conf} take effect. */
+@Tag("long")
+@Timeout(180)
+class RedisConfigurationFileIT {
+    private static final String WARNING = "maxmemory applies only to a new cluster, and this cluster has '1000'";
+
+    @TempDir
+    Path folder;
+
+    private String file() throws Exception {
+        String text = "maxmemory 256mb\nmaxmemory-policy allkeys-lru\nnotify-keyspace-events Ex\nslowlog-max-len 7\n";
+        return Files.writeString(folder.resolve("redis.conf"), text).toString();
+    }
+
+    @Test
+    void fileConfiguresANewClusterAndNeverOverridesConfigSet() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--config", file())) {
+            NodeProcess first = cluster.add();
+            assertEquals("268435456", setting(first, "maxmemory"));
+            assertEquals("allkeys-lru", setting(first, "maxmemory-policy"));
+            assertEquals("xE", setting(first, "notify-keyspace-events"));
+            assertEquals("OK", first.ask("CONFIG", "SET", "maxmemory", "1000", "slowlog-max-len", "8"));
+
+            first.terminate();
+            first.start();
+            cluster.grow(2);
+
+            for (NodeProcess node : cluster.nodes()) {
+                ClusterProcesses.await("the warning", () -> node.stderr().contains(WARNING) ? true : null);
+                assertEquals("1000", setting(node, "maxmemory"));
+                assertEquals("7", setting(node, "slowlog-max-len"));
+                assertFalse(node.stderr().contains("notify-keyspace-events applies"), node.stderr());
+            }
+        }
+    }
+
+    @Test
+    void fileConfiguresAClusterWhoseNodesStartTogether() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            List<String> options = List.of("--config", file(), "--expect", "2");
+            NodeProcess one = cluster.prepare(options);
+            NodeProcess other = cluster.prepare(options);
+            one.launch("--join", other.address());
+            other.start("--join", one.address());
+            one.awaitListening();
+            for (NodeProcess node : cluster.nodes()) {
+                ClusterProcesses.await(
+                        "maxmemory", () -> setting(node, "maxmemory").equals("268435456") ? true : null);
+            }
+        }
+    }
+
+    private static String setting(NodeProcess node, String name) throws Exception {
+        return node.result("CONFIG", "GET", name) instanceof Result.Array reply
+                ? reply.elements().get(1).asString()
+                : "";
+    }
+}
