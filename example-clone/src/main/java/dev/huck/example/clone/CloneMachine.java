@@ -84,6 +84,8 @@ public final class CloneMachine implements Machine {
     private final RedisImportCommands imports;
     private final RdbSyncCommand exports;
     private final CommandTable commands;
+    /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
+    private volatile long savedChanges;
 
     /** Creates an empty state machine that does not depend on the heap size of this process. */
     public CloneMachine() {
@@ -168,6 +170,7 @@ public final class CloneMachine implements Machine {
      */
     @Override
     public Snapshot snapshot() {
+        long changes = database.countChanges();
         Database.CapturedDatabases image = database.capture();
         ScriptCommands.CapturedScripts known = scripts.capture();
         RedisImportProgress progress = imports.capture();
@@ -183,6 +186,7 @@ public final class CloneMachine implements Machine {
                 progress.write(out, hasPopsOrCursors);
                 unconfirmed.write(out, !cursors.isEmpty());
                 cursors.write(out);
+                savedChanges = changes;
             }
 
             @Override
@@ -260,7 +264,18 @@ public final class CloneMachine implements Machine {
 
     @Override
     public Map<String, Map<String, String>> info() {
-        return InfoSections.of(database, eviction, scripts, redelivery);
+        return InfoSections.of(database, eviction, scripts, redelivery, savedChanges);
+    }
+
+    @Override
+    public void resetStatistics() {
+        database.resetExpiredCount();
+        eviction.resetEvictedCount();
+    }
+
+    @Override
+    public String redisVersion(int inUse) {
+        return inUse >= CommandVersionGate.REDIS_7_4_VERSION ? "7.4.0" : "7.0.0";
     }
 
     private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {

@@ -16,13 +16,17 @@ final class InfoSections {
 
     /** Returns the {@code INFO} fields, grouped by section title. */
     static Map<String, Map<String, String>> of(
-            Database database, KeyEvictor eviction, ScriptCommands scripts, PopRedelivery redelivery) {
+            Database database,
+            KeyEvictor eviction,
+            ScriptCommands scripts,
+            PopRedelivery redelivery,
+            long savedChanges) {
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         Map<String, String> memory = memory(database);
         memory.putAll(scripts.info());
         sections.put("Memory", memory);
-        // There is no periodic save, because every change is in the Raft log. So this field counts all changes.
-        sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(database.countChanges())));
+        long unsaved = database.countChanges() - savedChanges;
+        sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(unsaved)));
         Map<String, String> stats = new LinkedHashMap<>();
         stats.put("expired_keys", Long.toString(database.countExpired()));
         stats.put("expired_subkeys", Long.toString(database.countExpiredFields()));

@@ -7,7 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -111,6 +117,143 @@ class FollowerClientTest {
             assertTrue(all.contains("cmdstat_lpush:calls=2,usec="), all);
             assertFalse(all.contains("cmdstat_set:"), all);
             assertFalse(((String) client.call("INFO")).contains("cmdstat_"));
+        }
+    }
+
+    private static String info(RespTestClient client) throws IOException {
+        return (String) client.call("INFO", "all");
+    }
+
+    private static long field(String info, String name) {
+        Matcher value = Pattern.compile("\n" + name + ":(\\d+)").matcher(info);
+        assertTrue(value.find(), name + " in " + info);
+        return Long.parseLong(value.group(1));
+    }
+
+    /** Returns the executed, rejected and failed calls of a command, summed over the given {@code INFO} replies. */
+    private static List<Long> calls(List<String> infos, String command) {
+        Pattern line = Pattern.compile(
+                "cmdstat_" + Pattern.quote(command) + ":calls=(\\d+),.*,rejected_calls=(\\d+),failed_calls=(\\d+)");
+        List<MatchResult> found =
+                infos.stream().flatMap(info -> line.matcher(info).results()).toList();
+        return Stream.of(1, 2, 3)
+                .map(group -> found.stream()
+                        .mapToLong(match -> Long.parseLong(match.group(group)))
+                        .sum())
+                .toList();
+    }
+
+    private static List<String> callAllNodes(Object... command) throws IOException {
+        List<String> replies = new ArrayList<>();
+        for (int node = 0; node < 3; node++) {
+            try (RespTestClient client = new RespTestClient(
+                    Integer.parseInt(CLUSTER.node(node).address().split(":")[1]))) {
+                replies.add((String) client.call(command));
+            }
+        }
+        return replies;
+    }
+
+    @Test
+    void everyCallAndLookupCountsOnExactlyOneNode() throws IOException {
+        try (RespTestClient client = connect()) {
+            client.call("SET", "counted", "a");
+            callAllNodes("CONFIG", "RESETSTAT");
+            for (int i = 0; i < TIMES; i++) {
+                client.call("MGET", "counted", "absent", "absent");
+                client.call(
+                        "EVAL", "redis.call('GET', 'counted') redis.pcall('INCR', 'counted') redis.pcall('GET')", 0);
+                client.call("MULTI");
+                client.call("STRLEN", "absent");
+                client.call("EXEC");
+                client.call("AUTH", "unneeded");
+                client.call("NO-SUCH");
+                client.call("PING");
+            }
+            List<String> infos = callAllNodes("INFO", "all");
+            long times = TIMES;
+            Map.of("keyspace_hits", 2, "keyspace_misses", 3, "total_error_replies", 4)
+                    .forEach((name, each) -> assertEquals(
+                            each * times,
+                            infos.stream().mapToLong(info -> field(info, name)).sum(),
+                            name));
+            for (String command : List.of("mget", "eval", "multi", "strlen", "exec", "ping")) {
+                assertEquals(List.of(times, 0L, 0L), calls(infos, command), command);
+            }
+            assertEquals(List.of(times, times, 0L), calls(infos, "get"));
+            assertEquals(List.of(times, 0L, times), calls(infos, "incr"));
+            assertEquals(List.of(times, 0L, times), calls(infos, "auth"));
+            assertTrue(infos.get(follower).contains("latency_percentiles_usec_mget:p50="));
+            assertFalse(infos.get(follower).contains("cmdstat_no-such"));
+            List<?> histogram = (List<?>) client.call("LATENCY", "HISTOGRAM", "MGET");
+            assertEquals(List.of("calls", times), ((List<?>) histogram.get(1)).subList(0, 2));
+        }
+    }
+
+    @Test
+    void infoCountsTheBytesOfClientsSinceTheLastReset() throws IOException {
+        try (RespTestClient client = connect()) {
+            client.call("ECHO", "x".repeat(50_000));
+            client.call("CONFIG", "RESETSTAT");
+            client.call("ECHO", "x".repeat(10_000));
+            String info = info(client);
+            assertEquals(10_000, field(info, "total_net_input_bytes"), 100);
+            assertEquals(10_000, field(info, "total_net_output_bytes"), 100);
+            assertTrue(field(info, "used_memory_peak") >= field(info, "used_memory"), info);
+            assertTrue(field(info, "used_memory_rss") > 10 << 20, info);
+            assertEquals(0, field(info, "aof_enabled"));
+        }
+    }
+
+    @Test
+    void clientListShowsSubscriptionsAndTransactions() throws IOException {
+        try (RespTestClient subscriber = connect();
+                RespTestClient worker = connect();
+                RespTestClient client = connect()) {
+            Object subscriberId = subscriber.call("CLIENT", "ID");
+            Object workerId = worker.call("CLIENT", "ID");
+            subscriber.call("PSUBSCRIBE", "listed*");
+            worker.call("CLIENT", "NO-TOUCH", "ON");
+            worker.call("WATCH", "one", "two");
+            worker.call("MULTI");
+            worker.call("GET", "one");
+            String line = (String) client.call("CLIENT", "LIST", "ID", subscriberId);
+            assertTrue(line.contains(" flags=P db=0 sub=0 psub=1 ssub=0 multi=-1 watch=0 "), line);
+            line = (String) client.call("CLIENT", "LIST", "ID", workerId);
+            assertTrue(line.contains(" flags=xT db=0 sub=0 psub=0 ssub=0 multi=1 watch=2 "), line);
+            assertEquals(1, field(info(client), "watching_clients"));
+        }
+    }
+
+    @Test
+    void monitorShowsScriptCallsAndHidesCredentials() throws IOException {
+        try (RespTestClient monitor = connect();
+                RespTestClient client = connect()) {
+            monitor.call("MONITOR");
+            client.call("CONFIG", "RESETSTAT"); // The state machine thread has then published the monitor.
+            client.call("AUTH", "alice", "secret");
+            client.call("HELLO", 2, "AUTH", "alice", "auth");
+            client.call("EVAL", "redis.call('GET', 'seen')", 0);
+            for (String end : List.of(
+                    "] \"AUTH\" \"(redacted)\" \"(redacted)\"",
+                    "] \"HELLO\" \"2\" \"AUTH\" \"(redacted)\" \"(redacted)\"",
+                    "'seen')\" \"0\"",
+                    "[0 lua] \"GET\" \"seen\"")) {
+                String line = (String) monitor.receive();
+                assertTrue(line.endsWith(end), line);
+            }
+        }
+    }
+
+    @Test
+    void unsupportedRedisCommandsNameTheAlternative() throws IOException {
+        try (RespTestClient client = connect()) {
+            String error = String.valueOf(client.call("REPLICAOF", "NO", "ONE"));
+            assertTrue(error.contains("unknown command 'replicaof': Raft does the replication"), error);
+            error = String.valueOf(client.call("MODULE", "LOAD", "any.so"));
+            assertTrue(error.contains("write a state machine"), error);
+            error = String.valueOf(client.call("WAITAOF", 1, 0, 0));
+            assertTrue(error.contains("appendonly is disabled"), error);
         }
     }
 }

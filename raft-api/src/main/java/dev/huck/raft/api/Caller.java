@@ -12,6 +12,27 @@ public interface Caller {
     Caller NONE = new Caller() {};
 
     /**
+     * An {@linkplain #attachment attachment} that holds a client's transaction. The node shows it in {@code CLIENT LIST}
+     * and {@code INFO}, and counts a queued command only when it {@linkplain WriteContext#ranInTransaction runs}. The
+     * methods may be called from any thread, and may return outdated values there.
+     */
+    interface Transaction {
+        /**
+         * The number of queued commands.
+         *
+         * @return the number; -1 before {@code MULTI}
+         */
+        int queuedCommands();
+
+        /**
+         * The number of watched keys.
+         *
+         * @return the number
+         */
+        int watchedKeys();
+    }
+
+    /**
      * The client's address.
      *
      * @return host:port, or another text for logs; empty if unknown

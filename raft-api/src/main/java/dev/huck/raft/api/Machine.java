@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.Redis;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Map;
@@ -189,5 +190,22 @@ public interface Machine {
      */
     default Map<String, Map<String, String>> info() {
         return Map.of();
+    }
+
+    /**
+     * Resets the counters that {@link #info} reports, for {@code CONFIG RESETSTAT}. Called on the state machine's thread
+     * of one node, so it must not change replicated state.
+     */
+    default void resetStatistics() {}
+
+    /**
+     * The Redis version that {@code INFO} and {@code HELLO} report, from which clients decide which commands they can
+     * use. May be called from any thread.
+     *
+     * @param inUse the {@linkplain #versions command version} that the cluster uses; 0 if the node does not know it yet
+     * @return a version such as {@code 7.2.0}, which is the default
+     */
+    default String redisVersion(int inUse) {
+        return Redis.VERSION;
     }
 }

@@ -67,4 +67,21 @@ public interface ReadContext {
      *     change replicated data
      */
     default void propose(Duration delay, Supplier<Command> write) {}
+
+    /**
+     * Counts a key lookup for {@code keyspace_hits} or {@code keyspace_misses} in {@code INFO}. The counts are not
+     * replicated: only the node that executes the command for its client counts the lookup.
+     *
+     * @param isHit whether the key exists
+     */
+    default void countLookup(boolean isHit) {}
+
+    /**
+     * Whether the client has asked, with {@code CLIENT NO-TOUCH}, that its reads do not count as accesses for eviction.
+     *
+     * @return always false in a write, because only the client's node knows the setting
+     */
+    default boolean isNoTouch() {
+        return false;
+    }
 }

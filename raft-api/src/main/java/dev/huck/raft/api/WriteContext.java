@@ -185,4 +185,22 @@ public interface WriteContext extends ReadContext {
     default void publishToShard(byte[] channel, byte[] message, Reply reply) {
         reply.integer(0);
     }
+
+    /**
+     * Reports that a command of a transaction has run, for {@code INFO commandstats}. Has no effect on replicated state.
+     *
+     * @param command the nested command
+     * @param error the command's error; null if it succeeded
+     */
+    default void ranInTransaction(Command command, @Nullable String error) {}
+
+    /**
+     * Reports that a script has called a command, for {@code INFO} and {@code MONITOR}. Has no effect on replicated
+     * state.
+     *
+     * @param command the nested command
+     * @param database the database that the script has selected
+     * @param error the command's error; null if it succeeded
+     */
+    default void ranInScript(Command command, int database, @Nullable String error) {}
 }

@@ -53,8 +53,8 @@ record ConnectionHandlerFactory(
      */
     ChannelInboundHandler newRespHandler(SocketChannel channel, boolean isOverLimit) {
         ClientSocket socket = new ClientSocket(channel, options, clients.outputBudget());
-        RespConnection connection =
-                new RespConnection(clients.nextId(), socket, options.maxOutputBytes(), clients.outputBudget());
+        RespConnection connection = new RespConnection(
+                clients.nextId(), socket, options.maxOutputBytes(), clients.outputBudget(), clients.traffic());
         Session session = gateway.connected(connection);
         socket.busyWhile(() -> (session.isBusy() && connection.isWritable()) || session.listens());
         socket.outbox().whenCaughtUp(session::writable);

@@ -237,6 +237,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     private void refuseAsFull() {
         isDecided = true;
         SslHandler handshake = channel.pipeline().get(SslHandler.class);
+        clients.traffic().countRejected();
         if (handshake != null && !handshake.handshakeFuture().isSuccess()) {
             channel.close(); // An error could be sent only after the TLS handshake, and the slot is needed now.
             return;

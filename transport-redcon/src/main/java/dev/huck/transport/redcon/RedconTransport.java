@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -359,6 +360,11 @@ final class RedconTransport implements Transport {
     public Collection<LiveSetting> settings() {
         return List.of(new NumberSetting(
                 "maxclients", 1, Integer.MAX_VALUE, clients::maxClients, wanted -> clients.maxClients((int) wanted)));
+    }
+
+    @Override
+    public Map<String, Long> statistics() {
+        return clients.traffic().byName();
     }
 
     /** Stops serving clients. Peers are still accepted, because they take part in electing the next leader. */

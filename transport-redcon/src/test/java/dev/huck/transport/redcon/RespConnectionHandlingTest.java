@@ -179,9 +179,9 @@ class RespConnectionHandlingTest {
         String local = "127.0.0.1:" + one.socket.getLocalPort();
         other.send("CLIENT LIST\r\n").line();
         String line = other.line();
-        assertTrue(
-                line.startsWith("id=1 addr=" + local + " laddr=" + served.transport.address() + " name=first "), line);
-        assertTrue(line.endsWith("cmd=client user=default redir=-1 resp=2 lib-name=tester lib-ver="), line);
+        assertTrue(line.startsWith("id=1 addr=" + local + " laddr=" + served.transport.address() + " fd="), line);
+        assertTrue(line.contains(" name=first "), line);
+        assertTrue(line.endsWith("cmd=client|setinfo user=default redir=-1 resp=2 lib-name=tester lib-ver="), line);
         one.close();
         await().until(() ->
                 served.exchange("CLIENT LIST ID 1\r\n").equals("$0\r\n\r\n") && served.engine.sessions.get(0).closed);

@@ -1,8 +1,13 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +50,8 @@ public final class Database {
     private DatabaseContents current = open(0);
     private long expired;
     private long expiredFields;
+    /** Whether a script or transaction is running a read command, whose lookups count as hits and misses. */
+    private boolean isInNestedRead;
 
     public Database(CommandVersionGate versionGate) {
         this.versionGate = versionGate;
@@ -103,8 +110,38 @@ public final class Database {
     /** Like {@link #find}, but does not record an access for LRU or LFU eviction. */
     @Nullable
     public StoredValue peek(ReadContext context, byte[] key) {
+        StoredValue value = inspect(context, key);
+        if (isInNestedRead || !(context instanceof WriteContext)) {
+            context.countLookup(value != null);
+        }
+        return value;
+    }
+
+    /** Like {@link #peek}, but never counts as a keyspace hit or miss. */
+    @Nullable
+    public StoredValue inspect(ReadContext context, byte[] key) {
         StoredValue value = current.get(key);
         return value == null || ExpiryIndex.isExpired(context, value.effectiveDeadline()) ? null : value;
+    }
+
+    /** Runs a command of a script or transaction, and counts its lookups if it is a read. */
+    public void runNested(CommandTable table, WriteContext context, Command command, Reply reply) throws IOException {
+        CommandSpec spec = table.spec(command);
+        isInNestedRead = spec != null && spec.flags().contains("readonly");
+        try {
+            table.run(context, command, reply);
+        } finally {
+            isInNestedRead = false;
+        }
+    }
+
+    /** Like {@link #find}, but records the access even if the client has turned on {@code CLIENT NO-TOUCH}. */
+    public boolean touch(ReadContext context, byte[] key) {
+        boolean exists = find(context, key) != null;
+        if (exists && context.isNoTouch() && settings.policy().tracksAccess) {
+            accessTracker.recordTouch(context, selected, key);
+        }
+        return exists;
     }
 
     private void recordAccess(ReadContext context, byte[] key) {
@@ -417,6 +454,12 @@ public final class Database {
     /** Returns the number of expired hash fields that were removed since this node started or restored a snapshot. */
     public long countExpiredFields() {
         return expiredFields;
+    }
+
+    /** Sets the numbers of expired keys and hash fields to zero. */
+    public void resetExpiredCount() {
+        expired = 0;
+        expiredFields = 0;
     }
 
     /** Removes all keys of a database. */

@@ -31,7 +31,9 @@ public final class KeyAccessTracker {
     /** Records that a key is accessed or is about to be created. */
     void recordAccess(ReadContext context, int database, KeyAccessStats stats, byte[] key) {
         if (!(context instanceof WriteContext write)) {
-            reads.add(context, database, key);
+            if (!context.isNoTouch()) {
+                reads.add(context, database, key);
+            }
         } else if (write.nanos() != lastNanos || database != lastDatabase || !Arrays.equals(key, lastKey)) {
             lastNanos = write.nanos();
             lastDatabase = database;
@@ -42,6 +44,11 @@ public final class KeyAccessTracker {
         } else if (stats.get(key) == null) { // The current write command accessed the key earlier, and then deleted it.
             stats.put(key, AccessRecord.first(ExpiryIndex.now(write)));
         }
+    }
+
+    /** Records the access by a {@code TOUCH} outside the log, which counts even under {@code CLIENT NO-TOUCH}. */
+    void recordTouch(ReadContext context, int database, byte[] key) {
+        reads.add(context, database, key);
     }
 
     /** Returns the access record of an existing key, or a default record if the key has not been accessed. */

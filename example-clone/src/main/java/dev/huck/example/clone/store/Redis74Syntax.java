@@ -26,6 +26,8 @@ public final class Redis74Syntax {
             "hsetex",
             "httl",
             "msetex",
+            "wait", // It is new in scripts and transactions.
+            "waitaof",
             "xackdel",
             "xdelex");
 
@@ -34,6 +36,12 @@ public final class Redis74Syntax {
     /** Whether the earlier command versions do not know the command's name. */
     public static boolean isNewCommand(Command command) {
         return NEW_COMMANDS.contains(command.name());
+    }
+
+    /** Whether the earlier releases had no description of the command, so that their ACL checks did not know it. */
+    public static boolean isUnknownToAcl(Command command) {
+        return (isNewCommand(command) && !command.name().equals("wait"))
+                || (command.name().equals("latency") && command.count() > 0 && command.is(0, "histogram"));
     }
 
     /** Whether the command existed before, but did not take this many arguments. */

@@ -3,6 +3,8 @@ package dev.huck.engine.ratis;
 import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
 import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
@@ -168,6 +170,27 @@ final class RatisClusterAdmin implements ClusterAdmin {
         return parts != null
                 && parts.ratis().followers().entrySet().stream()
                         .anyMatch(other -> other.getKey().store() == member && !other.getValue());
+    }
+
+    /** Uses the member's commit index, which Ratis never advances beyond the entries that the member has flushed. */
+    @Override
+    public CompletionStage<Long> syncedIndex(MemberInfo member) {
+        if (host.options().durability() == Durability.LOW) {
+            return CompletableFuture.failedFuture(
+                    RatisUnsupportedFeatures.command("at durability low, Ratis does not track which writes are synced"));
+        }
+        return CompletableFuture.completedFuture(requireWired(parts)
+                .ratis()
+                .queryDivision(division -> commitIndexOf(member, division))
+                .orElse(-1L));
+    }
+
+    private static long commitIndexOf(MemberInfo member, Division division) {
+        return division.getCommitInfos().stream()
+                .filter(info -> RatisMemberId.of(info.getServer()).store() == member.storeId())
+                .mapToLong(info -> info.getCommitIndex() + 1)
+                .findFirst()
+                .orElse(-1);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.huck.raft.api.spi;
 
 import dev.huck.raft.api.Reply;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Reply} that can discard the part of the current reply that has already been written. */
 public interface ReplySink extends Reply {
@@ -46,5 +47,14 @@ public interface ReplySink extends Reply {
      */
     default void push(int size) {
         array(size);
+    }
+
+    /**
+     * The message of the last reply, if that whole reply is an error. The engine counts it for the failed command.
+     *
+     * @return null for any other reply, and by default
+     */
+    default @Nullable String lastError() {
+        return null;
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.api.spi;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.internal.Redis;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -210,6 +211,41 @@ public interface Session {
      * @param code the error's first word, such as {@code WRONGTYPE}
      */
     default void sentError(String code) {}
+
+    /**
+     * Reports, for statistics and {@code MONITOR}, that the transport has handled a command itself.
+     *
+     * @param command the command
+     * @param nanos how long the command took
+     * @param error the error reply; null if the command succeeded
+     */
+    default void handled(Command command, long nanos, @Nullable String error) {}
+
+    /**
+     * The Redis version to report to the client.
+     *
+     * @return a version such as {@code 7.2.0}
+     */
+    default String redisVersion() {
+        return Redis.VERSION;
+    }
+
+    /**
+     * Sets whether the client's following reads leave the access times of keys unchanged, as {@code CLIENT NO-TOUCH}
+     * does.
+     *
+     * @param isOn the new setting
+     */
+    default void noTouch(boolean isOn) {}
+
+    /**
+     * The engine's part of the client's line in {@code CLIENT LIST}. May be called from any thread.
+     *
+     * @return a client without subscriptions or a transaction by default
+     */
+    default SessionDetails details() {
+        return SessionDetails.NONE;
+    }
 
     /** Resets the connection's settings to their initial values, and its user to {@code default}. */
     default void reset() {}

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,6 +97,18 @@ public interface Transport extends AutoCloseable {
      */
     default Collection<LiveSetting> settings() {
         return List.of();
+    }
+
+    /**
+     * The transport's counters for {@code INFO stats}, under Redis's names, such as {@code total_net_input_bytes}. They
+     * never decrease.
+     *
+     * <p><b>Threading.</b> May be called from any thread; never blocks.
+     *
+     * @return none by default
+     */
+    default Map<String, Long> statistics() {
+        return Map.of();
     }
 
     /**

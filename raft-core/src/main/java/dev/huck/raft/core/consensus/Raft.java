@@ -219,6 +219,11 @@ public final class Raft {
         return commit;
     }
 
+    /** Returns the last index that is synced to this node's disk. */
+    public long syncedIndex() {
+        return log.synced();
+    }
+
     /**
      * @return last entry that the state machine has applied
      */

@@ -1,10 +1,13 @@
 package dev.huck.raft.core.engine;
 
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -91,6 +94,16 @@ public interface ClusterAdmin {
     /** Returns for how many nanoseconds the log's pending writes have made no progress; 0 if unknown. */
     default long diskStalledNanos() {
         return 0;
+    }
+
+    /**
+     * Finds out up to which index a member, which may be this node, has synced committed entries to disk.
+     *
+     * @return a future with the index, or with -1 if the member does not say; it fails if the engine can't find out
+     */
+    default CompletionStage<Long> syncedIndex(MemberInfo member) {
+        return CompletableFuture.failedFuture(
+                new HuckException.Rejected("ERR this node's engine does not track which writes are synced"));
     }
 
     /** Returns the node's counters; see {@link dev.huck.raft.api.Node#metrics}. */

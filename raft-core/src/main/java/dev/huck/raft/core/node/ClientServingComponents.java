@@ -57,7 +57,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     @Override
     public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel mail) {
         NodeEnvironment environment = host.environment();
-        ClientCounters counters = new ClientCounters(environment.nanoTime());
+        ClientCounters counters = new ClientCounters(environment.nanoTime(), host.transport()::statistics);
         BuiltInCommands commands = new BuiltInCommands(
                 host,
                 cluster,

@@ -40,6 +40,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -131,7 +132,7 @@ public final class CommandProcessingFixture {
         List<CommandSpec> transports = List.of(CommandSpec.of("hello3", Arity.atLeast(0), "fast"));
         LiveSetting maxClientsSetting =
                 new NumberSetting("maxclients", 1, 100, () -> maxClients, most -> maxClients = most);
-        ClientCounters counters = new ClientCounters(env.nanoTime());
+        ClientCounters counters = new ClientCounters(env.nanoTime(), Map::of);
         ProcessResources host = new ProcessResources(
                 env,
                 options,

@@ -1,6 +1,7 @@
 package dev.huck.transport.redcon.client;
 
 import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.SessionDetails;
 import dev.huck.transport.redcon.io.ClientSocket;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,10 @@ public final class ClientInfo {
 
     /** This field is not volatile: it is written once per command, and an outdated value does no harm. */
     private String command = "NULL";
+    /** These fields are not volatile: they are written once per flush, and an outdated value does no harm. */
+    private int peakReplyBytes;
+
+    private int replyBufferBytes;
 
     ClientInfo(long id, ClientSocket socket) {
         this.id = id;
@@ -59,10 +64,9 @@ public final class ClientInfo {
         return user;
     }
 
-    /** Whether the client receives pushed messages, as a pub/sub subscriber does. */
+    /** Whether the client has a pub/sub subscription. */
     boolean isSubscriber() {
-        Session known = session;
-        return known != null && known.listens();
+        return details().isSubscriber();
     }
 
     /** The engine's side of the connection; null until it is known. */
@@ -91,12 +95,41 @@ public final class ClientInfo {
         return settings == null ? -1 : settings.redirectId();
     }
 
-    private String flags() {
+    private String flags(SessionDetails details) {
         Session known = session;
-        String flags = (isSubscriber() ? "P" : "") + (known != null && known.isBlocked() ? "b" : "");
+        String flags = (details.isMonitor() ? "O" : "")
+                + (details.isSubscriber() ? "P" : "")
+                + (details.queuedCommands() >= 0 ? "x" : "")
+                + (known != null && known.isBlocked() ? "b" : "")
+                + (details.isNoTouch() ? "T" : "");
         ClientTrackingSettings settings = tracking;
         flags += settings == null ? "" : settings.flags();
         return flags.isEmpty() ? "N" : flags;
+    }
+
+    private SessionDetails details() {
+        Session known = session;
+        return known == null ? SessionDetails.NONE : known.details();
+    }
+
+    /** Records a flush of replies, and the size of the buffer that held them. */
+    void flushed(int bytes, int bufferBytes) {
+        peakReplyBytes = Math.max(peakReplyBytes, bytes);
+        replyBufferBytes = bufferBytes;
+    }
+
+    long ageSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - connected);
+    }
+
+    /** Returns the fields about memory. Huck keeps no spare input buffer and no list of replies, so those are 0. */
+    private String memoryFields(SessionDetails details) {
+        long unsent = socket.outbox().unsent();
+        long total =
+                partialCommandBytes + details.commandBytes() + details.transactionBytes() + replyBufferBytes + unsent;
+        return " qbuf=" + partialCommandBytes + " qbuf-free=0 argv-mem=" + details.commandBytes() + " multi-mem="
+                + details.transactionBytes() + " rbs=" + replyBufferBytes + " rbp=" + peakReplyBytes
+                + " obl=0 oll=0 omem=" + unsent + " tot-mem=" + total;
     }
 
     String library() {
@@ -150,12 +183,13 @@ public final class ClientInfo {
     String line() {
         long now = System.nanoTime();
         Session known = session;
-        return "id=" + id + " addr=" + socket.remote() + " laddr=" + local + " name=" + name
-                + " age=" + TimeUnit.NANOSECONDS.toSeconds(now - connected)
+        SessionDetails details = details();
+        return "id=" + id + " addr=" + socket.remote() + " laddr=" + local + " fd=" + socket.fileDescriptor()
+                + " name=" + name + " age=" + ageSeconds()
                 + " idle=" + TimeUnit.NANOSECONDS.toSeconds(now - socket.activeNanos())
-                + " flags=" + flags() + " db=" + (known == null ? 0 : known.database())
-                + " sub=0 psub=0 ssub=0 multi=-1 qbuf=" + partialCommandBytes + " omem="
-                + socket.outbox().unsent()
+                + " flags=" + flags(details) + " db=" + (known == null ? 0 : known.database())
+                + " sub=" + details.channels() + " psub=" + details.patterns() + " ssub=" + details.shardChannels()
+                + " multi=" + details.queuedCommands() + " watch=" + details.watchedKeys() + memoryFields(details)
                 + " events=r cmd=" + command + " user=" + user + " redir=" + redirectId() + " resp=" + protocol
                 + " lib-name=" + library + " lib-ver=" + libraryVersion + "\n";
     }

@@ -38,6 +38,7 @@ public final class ClientRegistry {
     private final ClientOutputMemoryBudget outputBudget;
     private final ConcurrentHashMap<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final ClientPause pause = new ClientPause();
+    private final ClientTrafficCounters traffic = new ClientTrafficCounters();
     private volatile boolean stopped;
 
     public ClientRegistry(Options options) {
@@ -154,5 +155,9 @@ public final class ClientRegistry {
     /** The shared memory budget for unsent replies. */
     public ClientOutputMemoryBudget outputBudget() {
         return outputBudget;
+    }
+
+    public ClientTrafficCounters traffic() {
+        return traffic;
     }
 }

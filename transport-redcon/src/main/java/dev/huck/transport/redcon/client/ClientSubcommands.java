@@ -101,16 +101,19 @@ final class ClientSubcommands {
                                 "ON|OFF",
                                 "[MOVING-ENDPOINT-TYPE INTERNAL-IP|INTERNAL-FQDN|EXTERNAL-IP|EXTERNAL-FQDN|NONE]"),
                 ClientSubcommands::maintNotifications);
-        // Some clients send NO-EVICT and NO-TOUCH by default, and report an error if they are refused. Accepting them
-        // is harmless.
+        // Some clients send NO-EVICT by default, and report an error if it is refused. Accepting it is harmless.
         table.add(
                 onOffSpec("no-evict", arity(2))
                         .flags("admin")
                         .help("Accepted without effect: nothing is ever evicted.", "ON|OFF"),
                 ClientSubcommands::ok);
         table.add(
-                onOffSpec("no-touch", arity(2)).help("Accepted without effect: reads change no statistics.", "ON|OFF"),
-                ClientSubcommands::ok);
+                onOffSpec("no-touch", arity(2))
+                        .help("Whether this connection's reads leave the access times of keys unchanged.", "ON|OFF"),
+                (dispatcher, command) -> {
+                    dispatcher.noTouch(command.is(1, "on"));
+                    dispatcher.reply(ReplySink::ok);
+                });
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {

@@ -25,6 +25,7 @@ public final class RespConnection implements ClientConnection {
     private final ReplyBuffer replies;
     private final Consumer<ByteBuf> replyBytes;
     private final ClientInfo info;
+    private final ClientTrafficCounters traffic;
 
     private volatile boolean engineWantsInput = true;
     private volatile boolean stopped;
@@ -47,7 +48,9 @@ public final class RespConnection implements ClientConnection {
     private volatile Runnable whenUnpaused = () -> {};
     private Consumer<ConnectionTakeover> whenTakenOver = takeover -> {};
 
-    public RespConnection(long id, ClientSocket socket, long maxOutputBytes, SharedBudget output) {
+    public RespConnection(
+            long id, ClientSocket socket, long maxOutputBytes, SharedBudget output, ClientTrafficCounters traffic) {
+        this.traffic = traffic;
         this.id = id;
         this.socket = socket;
         this.maxOutputBytes = maxOutputBytes;
@@ -64,6 +67,10 @@ public final class RespConnection implements ClientConnection {
 
     ClientInfo info() {
         return info;
+    }
+
+    ClientTrafficCounters traffic() {
+        return traffic;
     }
 
     ClientSocket socket() {
@@ -108,6 +115,8 @@ public final class RespConnection implements ClientConnection {
             socket.outbox().overflow(maxOutputBytes, "and more, which is beyond --max-output");
         } else if (!replies.isEmpty()) {
             replies.errors(whenErrorIsSent);
+            traffic.outputBytes.add(replies.length());
+            info.flushed(replies.length(), replies.allocatedBytes());
             socket.outbox().add(replies.length(), replyBytes);
             replies.clear(); // Clear the replies here in case the outbox dropped them.
             socket.outbox().send();

@@ -11,6 +11,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -118,19 +119,26 @@ public final class RespConnectionCommands {
         if (!(refused.isOpen() && isNeverQueued(command)) && refused.answer(dispatcher, command)) {
             return true;
         }
+        long nanos = 0;
+        String error = null;
         try {
             TransportCommandHandler handler = commands.find(command);
             if (handler == null || dispatcher.isQueuedInTransaction(command)) {
                 return false;
             }
             dispatcher.checkPermission(command);
+            dispatcher.info().command(Objects.requireNonNull(commands.spec(command)).name());
+            long start = System.nanoTime();
             handler.run(dispatcher, command);
+            nanos = System.nanoTime() - start;
         } catch (CommandException e) {
             if (dispatcher.isQueuedInTransaction(command)) {
                 return false; // Submit the invalid command to the engine, so that the transaction fails too.
             }
-            dispatcher.error(String.valueOf(e.getMessage()));
+            error = String.valueOf(e.getMessage());
+            dispatcher.error(error);
         }
+        dispatcher.handled(command, nanos, error);
         return true;
     }
 
@@ -161,7 +169,8 @@ public final class RespConnectionCommands {
         dispatcher.info().protocol(protocol);
         dispatcher.reply(sink -> {
             dispatcher.connection().buffer().resp3(protocol == 3);
-            writeHelloReply(sink, protocol, dispatcher.connection().id(), isMaster.getAsBoolean());
+            writeHelloReply(
+                    sink, dispatcher.redisVersion(), protocol, dispatcher.connection().id(), isMaster.getAsBoolean());
         });
     }
 
@@ -178,12 +187,12 @@ public final class RespConnectionCommands {
         return (int) version;
     }
 
-    private static void writeHelloReply(ReplySink sink, int protocol, long id, boolean isMaster) {
+    private static void writeHelloReply(ReplySink sink, String version, int protocol, long id, boolean isMaster) {
         sink.map(7);
         sink.text("server");
         sink.text("redis");
         sink.text("version");
-        sink.text(Redis.VERSION);
+        sink.text(version);
         sink.text("proto");
         sink.integer(protocol);
         sink.text("id");

@@ -54,6 +54,7 @@ public final class RespDispatcher {
     /** Dispatches one command. Must not be called after {@link #end}. */
     void dispatch(Command command) {
         if (isOverLimit && !commands.servesWhileFull(command) && !session.servesWhileFull(command)) {
+            connection.traffic().countRejected();
             end(sink -> sink.error(ClientRegistry.MAX_CLIENTS_ERROR));
             return;
         }
@@ -134,6 +135,20 @@ public final class RespDispatcher {
         if (refusal != null) {
             throw new CommandException(refusal);
         }
+    }
+
+    /** Reports a command that the transport has handled; see {@link Session#handled}. */
+    void handled(Command command, long nanos, @Nullable String error) {
+        session.handled(command, nanos, error);
+    }
+
+    String redisVersion() {
+        return session.redisVersion();
+    }
+
+    /** Handles {@code CLIENT NO-TOUCH}. */
+    void noTouch(boolean isOn) {
+        session.noTouch(isOn);
     }
 
     /** Answers the current command. */

@@ -114,6 +114,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
+        clients.traffic().inputBytes.add(in.readableBytes());
         if (reads > 0) {
             endBatch(context); // Gives the engine a chance to pause reading.
         }

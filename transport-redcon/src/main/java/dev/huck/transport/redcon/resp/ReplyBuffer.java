@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies in RESP2 or RESP3 into one array, until they are flushed. The buffer is a plain array rather than a
@@ -63,6 +64,8 @@ public final class ReplyBuffer implements ReplySink {
 
     private boolean overflowed;
     private boolean isLastCut;
+    /** The message of the current reply, if that whole reply is an error. */
+    private @Nullable String lastError;
 
     /**
      * The errors among the buffered replies. They are counted only when they are sent, because a reply may be discarded
@@ -95,6 +98,7 @@ public final class ReplyBuffer implements ReplySink {
     /** Turns muting on or off. While muted, replies are discarded, but push messages are still sent. */
     public void mute(boolean value) {
         muted = value;
+        lastError = null;
     }
 
     public boolean isEmpty() {
@@ -142,6 +146,16 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     @Override
+    public @Nullable String lastError() {
+        return lastError;
+    }
+
+    /** Returns the size of the array that holds the replies. */
+    public int allocatedBytes() {
+        return bytes.length;
+    }
+
+    @Override
     public int mark() {
         return length;
     }
@@ -175,7 +189,9 @@ public final class ReplyBuffer implements ReplySink {
     @Override
     public void error(String message) {
         int position = length;
+        boolean isWholeReply = missingElements == 0;
         if (line('-', message)) {
+            lastError = isWholeReply ? message : null;
             int space = message.indexOf(' ');
             errors.add(new ErrorPosition(
                     position, space > 0 && space <= MAX_ERROR_CODE_LENGTH ? message.substring(0, space) : "ERR"));
@@ -391,6 +407,7 @@ public final class ReplyBuffer implements ReplySink {
         missingElements = 1;
         isPush = false;
         isLastCut = false;
+        lastError = null;
         if (length - largeReplyBytes > limit) {
             overflow();
         }

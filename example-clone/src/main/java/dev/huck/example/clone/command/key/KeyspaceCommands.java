@@ -87,7 +87,9 @@ public final class KeyspaceCommands {
     private void exists(ReadContext context, Command command, Reply reply) {
         long found = 0;
         for (int i = 0; i < command.count(); i++) {
-            found += database.exists(context, command.bytes(i)) ? 1 : 0;
+            boolean exists = database.exists(context, command.bytes(i));
+            context.countLookup(exists);
+            found += exists ? 1 : 0;
         }
         reply.integer(found);
     }
@@ -134,7 +136,7 @@ public final class KeyspaceCommands {
     private void touch(ReadContext context, Command command, Reply reply) {
         long found = 0;
         for (int i = 0; i < command.count(); i++) {
-            found += database.find(context, command.bytes(i)) == null ? 0 : 1;
+            found += database.touch(context, command.bytes(i)) ? 1 : 0;
         }
         reply.integer(found);
     }

@@ -235,6 +235,11 @@ public final class KeyEvictor {
         return evicted;
     }
 
+    /** Sets the number of evicted keys to zero. */
+    public void resetEvictedCount() {
+        evicted = 0;
+    }
+
     private static void checkReads(Command reads) {
         if (reads.count() % 3 != 0) {
             throw CommandException.syntax();

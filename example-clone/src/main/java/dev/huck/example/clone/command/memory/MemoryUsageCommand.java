@@ -36,7 +36,7 @@ public final class MemoryUsageCommand {
 
     private void usage(ReadContext context, Command command, Reply reply) {
         byte[] key = command.bytes(1);
-        StoredValue value = database.peek(context, key);
+        StoredValue value = database.inspect(context, key);
         if (value == null) {
             reply.nil();
             return;

@@ -58,8 +58,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
             "subscribe",
             "sunsubscribe",
             "sync",
-            "unsubscribe",
-            "wait");
+            "unsubscribe");
 
     /** An upper bound on the memory overhead of one stored element. */
     private static final int MAX_ELEMENT_OVERHEAD_BYTES = 128;
@@ -69,6 +68,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final CommandTable common;
     private final ScriptAcl user;
     private final boolean isReadOnly;
+    private final Database database;
     private final CommandHeapGuard memoryGuard;
     private final KeyReporter keyReporter;
     private final CommandHeapGuard.AllocationCounter published;
@@ -96,6 +96,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         this.commands = commands;
         this.common = common;
         this.user = user;
+        this.database = database;
         this.memoryGuard = database.memoryGuard();
         this.keyReporter = database.keyReporter();
         this.published = memoryGuard.newCounter();
@@ -130,7 +131,19 @@ final class ScriptInvocation implements ScriptEngine.Run {
 
     @Override
     public void call(Command command, Reply reply) throws IOException {
-        if (NODE_LOCAL_COMMANDS.contains(command.name())) {
+        int selected = database.selected();
+        try {
+            checkAndRun(command, reply);
+        } catch (CommandException e) {
+            context.ranInScript(command, selected, e.getMessage());
+            throw e;
+        }
+        context.ranInScript(command, selected, null);
+    }
+
+    private void checkAndRun(Command command, Reply reply) throws IOException {
+        if (NODE_LOCAL_COMMANDS.contains(command.name())
+                || (command.name().equals("wait") && CommandVersionGate.isBeforeRedis74(context))) {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
         CommandTable table = common.contains(command.name()) ? common : commands;
@@ -153,7 +166,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         checkMemory(spec, command);
         CommandVersionGate.requireKnownSyntax(context, command);
         keyReporter.nestedCommand(command);
-        table.run(context, command, reply);
+        database.runNested(table, context, command, reply);
     }
 
     /**

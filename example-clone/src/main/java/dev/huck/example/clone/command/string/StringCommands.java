@@ -113,6 +113,9 @@ public final class StringCommands {
         long deadline = options.deadline(ExpiryIndex.now(context));
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
+        if (options.returnsOld()) {
+            context.countLookup(old != null);
+        }
         byte[] replied = options.returnsOld() && old != null ? old.content(StoredValue.DataType.STRING) : null;
         boolean sets = old == null ? !options.ifPresent() : !options.ifAbsent();
         if (sets) {
@@ -149,6 +152,7 @@ public final class StringCommands {
     private void getSet(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         byte[] old = database.string(context, key);
+        context.countLookup(old != null);
         database.set(context, key, command.bytes(1));
         ReplyHelpers.bulkOrNil(reply, old);
     }
@@ -156,6 +160,7 @@ public final class StringCommands {
     private void getDel(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         byte[] old = database.string(context, key);
+        context.countLookup(old != null);
         database.remove(context, key);
         ReplyHelpers.bulkOrNil(reply, old);
     }
@@ -163,6 +168,7 @@ public final class StringCommands {
     private void getEx(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue value = database.find(context, key);
+        context.countLookup(value != null);
         if (value == null) {
             reply.nil();
             return;

@@ -26,6 +26,8 @@ public final class TransactionBuiltins {
                         arity(1),
                         (command, reply) -> select(database, command, reply),
                         UnaryOperator.identity())
+                .local("wait", arity(2), TransactionBuiltins::unconfirmedWait, UnaryOperator.identity())
+                .local("waitaof", arity(3), TransactionBuiltins::unconfirmedWait, UnaryOperator.identity())
                 .container("config", "Shows and changes settings of this node.")
                 .local("config|get", atLeast(2), TransactionBuiltins::config, UnaryOperator.identity())
                 .local("config|set", atLeast(3), TransactionBuiltins::config, UnaryOperator.identity())
@@ -59,6 +61,21 @@ public final class TransactionBuiltins {
         String why = "a transaction has no access to a node's settings: send it before MULTI or after EXEC";
         reply.error("ERR CONFIG " + command.string(0).toUpperCase(Locale.ROOT)
                 + " failed (possibly related to argument '" + command.string(1) + "') - " + why);
+    }
+
+    /**
+     * Answers {@code WAIT} and {@code WAITAOF} at once, as Redis does here. They confirm no node, because their reply
+     * must be the same on every node and in every replay.
+     */
+    private static void unconfirmedWait(Command command, Reply reply) {
+        for (int i = 0; i < command.count(); i++) {
+            command.integer(i);
+        }
+        if (command.name().equals("waitaof")) {
+            reply.array(2);
+            reply.integer(0);
+        }
+        reply.integer(0);
     }
 
     /** Selects a database until the transaction or script ends. */

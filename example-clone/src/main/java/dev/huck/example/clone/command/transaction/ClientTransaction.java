@@ -16,7 +16,7 @@ import java.util.Objects;
  * The transaction state of one connection: its watched keys and the commands queued since {@code MULTI}. Only the
  * connection's thread uses this state.
  */
-public final class ClientTransaction {
+public final class ClientTransaction implements Caller.Transaction {
     /** The limit on the total size of the queued commands, which stay in memory until they become one log entry. */
     private static final long MAX_BYTES = 64 << 20;
 
@@ -47,6 +47,7 @@ public final class ClientTransaction {
 
     private final List<WatchedKeys> watches = new ArrayList<>();
     private final List<Command> queued = new ArrayList<>();
+    private int watchedKeyCount;
     private boolean isOpen;
     /** The encoded size of the queued commands in the log. */
     private long length;
@@ -125,8 +126,19 @@ public final class ClientTransaction {
         isAborted = true;
         queued.clear();
         watches.clear();
+        watchedKeyCount = 0;
         heldBytes = 0;
         caller.holds(0);
+    }
+
+    @Override
+    public int queuedCommands() {
+        return isOpen ? queued.size() : -1;
+    }
+
+    @Override
+    public int watchedKeys() {
+        return watchedKeyCount;
     }
 
     boolean isAborted() {
@@ -148,6 +160,7 @@ public final class ClientTransaction {
             more += watch.length(i) + OBJECT_OVERHEAD_BYTES;
         }
         watches.add(keys);
+        watchedKeyCount += watch.count();
         hold(caller, more);
         return keys;
     }

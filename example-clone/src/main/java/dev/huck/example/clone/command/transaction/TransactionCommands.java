@@ -338,15 +338,17 @@ public final class TransactionCommands {
         }
     }
 
-    private static void run(WriteContext context, Command part, Reply reply, CommandTable commands) throws IOException {
+    private void run(WriteContext context, Command part, Reply reply, CommandTable commands) throws IOException {
         if (part.name().equals(TRANSACTION) || part.name().equals(LEAN)) {
             refuse(part, reply);
             return;
         }
         try {
             CommandVersionGate.requireKnownSyntax(context, part);
-            commands.run(context, part, reply);
+            database.runNested(commands, context, part, reply);
+            context.ranInTransaction(part, null);
         } catch (CommandException e) {
+            context.ranInTransaction(part, e.getMessage());
             // Commands validate before they reply, so the failed command has not written a partial reply.
             reply.error(String.valueOf(e.getMessage()));
         }

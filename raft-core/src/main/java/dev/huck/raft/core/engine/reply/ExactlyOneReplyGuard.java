@@ -70,6 +70,7 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     private boolean mustBeComplete;
     private boolean wasDelivered;
+    private boolean hasError;
 
     /**
      * Creates a guard for the replies of replicated commands.
@@ -100,6 +101,7 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     public void begin(@Nullable ReplySink to) {
         sink = to;
+        hasError = false;
         missingElements = 1;
         hash = 0;
         settled = false;
@@ -117,6 +119,11 @@ public final class ExactlyOneReplyGuard implements Reply {
                 sinkFailure = e;
             }
         }
+    }
+
+    /** Whether the last reply is or contains an error. */
+    public boolean hasError() {
+        return hasError;
     }
 
     /** Whether the reply has a receiver. */
@@ -315,6 +322,7 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** An error has the same result hash whether it was thrown or written. */
     private void error(String message, Consumer<ReplySink> call) {
+        hasError = true;
         mixIntoHash(ERROR, message);
         alternate = hash;
         write(0, call);

@@ -7,6 +7,7 @@ import java.util.Locale;
 /** Formats a command as a line of {@code MONITOR} output, as Redis does. */
 public final class MonitorLineFormatter {
     private static final int MAX_ARGUMENT_BYTES = 1024;
+    private static final byte[] REDACTED = "(redacted)".getBytes(StandardCharsets.US_ASCII);
 
     private MonitorLineFormatter() {}
 
@@ -31,9 +32,15 @@ public final class MonitorLineFormatter {
                 .append("] ");
         quote(command.typedName().getBytes(StandardCharsets.UTF_8), line);
         for (int i = 0; i < command.count(); i++) {
-            quote(command.bytes(i), line.append(' '));
+            quote(isCredential(command, i) ? REDACTED : command.bytes(i), line.append(' '));
         }
         return line.toString();
+    }
+
+    /** Whether an argument may be a user name or password. A malformed {@code HELLO} may have them anywhere. */
+    private static boolean isCredential(Command command, int argument) {
+        return command.name().equals("auth")
+                || (command.name().equals("hello") && argument > 0 && !(argument == 1 && command.is(1, "auth")));
     }
 
     private static void quote(byte[] bytes, StringBuilder to) {

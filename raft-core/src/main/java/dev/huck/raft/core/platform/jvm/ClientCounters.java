@@ -1,8 +1,11 @@
 package dev.huck.raft.core.platform.jvm;
 
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** Statistics about clients for {@code INFO}. */
 public final class ClientCounters {
@@ -22,33 +25,45 @@ public final class ClientCounters {
     /** The error replies sent, by error code. */
     public final ErrorCounts errors = new ErrorCounts();
 
-    private final long startNanos;
-    private long sampleNanos;
-    private long sampleCommands;
-    private long rate;
+    /** The calls of each command. */
+    public final CommandStatistics calls = new CommandStatistics();
+    /** The rate of executed commands. State machine thread only. */
+    public final RateSampler callRate;
+    /** The rate of bytes received from clients. State machine thread only. */
+    public final RateSampler inputRate;
+    /** The rate of bytes sent to clients. State machine thread only. */
+    public final RateSampler outputRate;
 
-    public ClientCounters(long nowNanos) {
-        startNanos = nowNanos;
+    private final Supplier<Map<String, Long>> transport;
+    private Map<String, Long> transportAtReset = Map.of();
+
+    /**
+     * Creates counters that are all zero.
+     *
+     * @param transport returns the transport's counters, which never decrease
+     */
+    public ClientCounters(long nowNanos, Supplier<Map<String, Long>> transport) {
+        this.transport = transport;
+        this.callRate = new RateSampler(nowNanos);
+        this.inputRate = new RateSampler(nowNanos);
+        this.outputRate = new RateSampler(nowNanos);
     }
 
-    /** Resets the counts of connections, commands and errors to zero. */
-    public synchronized void reset() {
+    /** Returns the transport's counts since the last reset, sorted by name. State machine thread only. */
+    public Map<String, Long> transportCounts() {
+        Map<String, Long> counts = new TreeMap<>(transport.get());
+        counts.replaceAll((name, count) -> count - transportAtReset.getOrDefault(name, 0L));
+        return counts;
+    }
+
+    /** Resets the counts of connections, commands, errors and bytes to zero. State machine thread only. */
+    public void reset(long nowNanos) {
         connections.reset();
-        commands.reset();
         errors.reset();
-        sampleCommands = 0;
-    }
-
-    /** Returns the commands per second between the last two samples, which are at least a second apart. */
-    public synchronized long perSecond(long nowNanos) {
-        long since = nowNanos - startNanos;
-        long nanos = since - sampleNanos;
-        if (nanos >= 1_000_000_000L) {
-            long now = commands.sum();
-            rate = (long) ((now - sampleCommands) * 1e9 / nanos);
-            sampleNanos = since;
-            sampleCommands = now;
-        }
-        return rate;
+        calls.reset();
+        transportAtReset = transport.get();
+        callRate.reset(nowNanos);
+        inputRate.reset(nowNanos);
+        outputRate.reset(nowNanos);
     }
 }

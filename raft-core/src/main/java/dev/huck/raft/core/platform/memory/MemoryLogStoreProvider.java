@@ -1,6 +1,7 @@
 package dev.huck.raft.core.platform.memory;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import java.nio.file.Path;
@@ -29,5 +30,10 @@ public final class MemoryLogStoreProvider implements LogStoreProvider {
     @Override
     public LogStore open(Path directory, Durability durability) {
         return new MemoryLogStore();
+    }
+
+    /** Whether a node with these options keeps its log on disk, which it does with every other log store. */
+    public static boolean keepsLogOnDisk(Options options) {
+        return !options.backend().orElse("").equals("memory");
     }
 }

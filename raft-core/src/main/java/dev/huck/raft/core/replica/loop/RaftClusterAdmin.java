@@ -1,12 +1,14 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MemberReport;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.concurrent.CompletionStage;
  * leadership transfers. Thread-safe.
  */
 public final class RaftClusterAdmin implements ClusterAdmin {
+    private static final String SYNCED_INDEX = "synced_index";
+
     private final RaftGroupComponents group;
     private final RaftEventLoop loop;
 
@@ -110,6 +114,10 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     Map<String, Long> reportedMetrics() {
         Map<String, Long> figures =
                 NodeStatusReports.memberMetrics(group.raft, group.machine.appliedIndex(), group.host.metrics());
+        if (MemoryLogStoreProvider.keepsLogOnDisk(group.host.options())) {
+            // Synced entries beyond the commit index may still be replaced.
+            figures.put(SYNCED_INDEX, Math.min(group.raft.syncedIndex(), group.raft.commitIndex()));
+        }
         figures.put("stopping", isStopping() ? 1L : 0L);
         return figures;
     }
@@ -181,5 +189,12 @@ public final class RaftClusterAdmin implements ClusterAdmin {
             group.mailbox.post(task);
         }
         return future;
+    }
+
+    @Override
+    public CompletionStage<Long> syncedIndex(MemberInfo member) {
+        return report(member.address()).thenApply(report -> report.map(
+                        answer -> answer.figures().get(SYNCED_INDEX))
+                .orElse(-1L));
     }
 }

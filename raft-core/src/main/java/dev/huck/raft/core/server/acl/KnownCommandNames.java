@@ -13,20 +13,6 @@ public final class KnownCommandNames {
     /** Accepts any command name. */
     public static final KnownCommandNames ANY = new KnownCommandNames(Set.of(), Set.of(), true);
 
-    /**
-     * Redis's commands that Huck lacks. Rules that were written for Redis name them, as in {@code -debug}. Other unknown
-     * names are refused, because a misspelled {@code -flushal} would leave the command allowed.
-     */
-    private static final Set<String> UNSUPPORTED_REDIS_COMMANDS = Set.of(
-            """
-            cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports cluster|delslots
-            cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|getkeysinslot cluster|meet
-            cluster|replicas cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch
-            cluster|setslot cluster|slaves debug failover latency|histogram memory|malloc-stats memory|purge migrate
-            module|load module|loadex module|unload pfdebug pfselftest replicaof restore-asking script|debug slaveof
-            """
-                    .split("\\s+"));
-
     private final Set<String> commands;
     private final Set<String> containers;
     private final boolean acceptsUnknown;
@@ -78,7 +64,9 @@ public final class KnownCommandNames {
         if (name.startsWith("@")) {
             return this == ANY || AclCategories.ALL.contains(name.substring(1));
         }
-        if (commands.contains(name) || UNSUPPORTED_REDIS_COMMANDS.contains(name)) {
+        // Rules that were written for Redis may name commands that Huck lacks, as in -debug. Other unknown names are
+        // refused, because a misspelled -flushal would leave the command allowed.
+        if (commands.contains(name) || UnsupportedRedisCommands.contains(name)) {
             return true;
         }
         int bar = name.indexOf('|');

@@ -82,6 +82,7 @@ final class EntryApplier {
         this.metrics = metrics;
         this.listener = listener;
         this.context = context;
+        context.observer(state.observer());
     }
 
     /**

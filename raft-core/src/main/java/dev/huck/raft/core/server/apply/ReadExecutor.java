@@ -88,6 +88,7 @@ final class ReadExecutor {
         } else {
             state.beginRead(false);
             runRead(read, sink, write);
+            state.observer().end(false);
         }
     }
 
@@ -128,6 +129,7 @@ final class ReadExecutor {
             replicator.submit(List.of(read));
             return false;
         }
+        state.observer().end(false);
         return true;
     }
 
@@ -192,12 +194,14 @@ final class ReadExecutor {
 
     private void runRead(QueuedClientCommand read, ReplySink sink, @Nullable QueuedClientCommand before) {
         ReplyQueue replies = read.replies;
+        state.observer().begin(true);
         if (maySeeLaterWrite(read, before)) {
             replies.guard().refuse(sink, LATER_WRITE_VISIBLE);
             return;
         }
         replies.lastReadTimedOut = false;
         metrics.add(metricName(read), 1);
+        state.noTouch(read.isNoTouch);
         times.begin();
         run(read, replies.guard(), sink);
         times.ran(read);

@@ -172,7 +172,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.users = shared.users();
         this.authenticator = shared.authenticator();
         this.pubSub = shared.pubSub();
-        this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator);
+        this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator, env::nanoTime);
         WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
                 env, thread, inbox::post, state, executor, replicator, options.forward(), clients::openInternal);
@@ -360,6 +360,16 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Returns why the last snapshot failed; null if it did not fail. Thread-safe. */
     public @Nullable String snapshotFailure() {
         return snapshots.lastFailure();
+    }
+
+    /** Whether a snapshot is being written. Thread-safe. */
+    public boolean isWritingSnapshot() {
+        return snapshots.isWriting();
+    }
+
+    /** Returns how long the last snapshot took to write; -1 before the first. Thread-safe. */
+    public long lastSnapshotSeconds() {
+        return snapshots.lastSeconds();
     }
 
     /** Returns a stage that completes when the state has all writes that were acknowledged before. Thread-safe. */

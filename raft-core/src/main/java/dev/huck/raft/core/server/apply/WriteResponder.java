@@ -81,6 +81,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         boolean atHead = replies.queue.head() == write;
         replies.guard().mustBeComplete(write.holdsBackLater);
         times.begin();
+        context.observer().begin(!write.forward); // The leader counts a forwarded write.
         boolean ended;
         keyTracker.beginCommand(write);
         try {
@@ -88,6 +89,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         } finally {
             keyTracker.endCommand(write);
         }
+        context.observer().end(replies.guard().hasError());
         times.ran(write);
         if (ended) {
             completeWrite(write, context, atHead);
@@ -101,6 +103,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
 
     /** Runs a committed command for which no client on this node awaits a reply. */
     void run(EntryCommandReader call, AppliedWriteContext context) throws StateMachineFault {
+        context.observer().begin(false);
         boolean ended = commands.run(call, context, null, commands.discardingGuard(), null);
         deliveryAcks.ran(call.origin(), ended, context);
         if (blockedClients.orphans().remove(call.origin())) {

@@ -20,6 +20,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.connection.BuiltInCommandTable;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -119,10 +120,11 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                         .help("Returns the node's clock."),
                 BuiltInCommandHandler.answer((command, reply) -> time(env, reply)));
         RedisTopology topology = new RedisTopology(options, cluster, env::nanoTime);
-        CommandStats stats = new CommandStats(host.metrics().commands());
-        ConfigCommands config = new ConfigCommands(options, transportSettings, counters, stats, clients);
+        SnapshotCommands saving = new SnapshotCommands(
+                cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
+        ConfigCommands config = new ConfigCommands(options, transportSettings, counters, clients);
         InfoCommand info =
-                new InfoCommand(env, options, cluster, topology, counters, stats, host.budget(), config::maxClients);
+                new InfoCommand(env, options, cluster, topology, counters, saving, host.budget(), config::maxClients);
         table.add(
                 CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .categories("@dangerous")
@@ -130,7 +132,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                 (client, command) ->
                         client.answerOnMachineThread(reply -> reply.verbatim(info.text(command, client)), command));
         config.declare(table);
-        new DiagnosticCommands(counters.slowLog, snapshots, host.budget(), env.wallNanos()).declare(table);
+        new DiagnosticCommands(counters.slowLog, host.budget()).declare(table);
         table.group("server");
         new ServerLifecycleCommands(
                         env, options.programVersion().orElseGet(BuiltInCommands::version), clients, shutdown)
@@ -140,6 +142,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         PubSubCommands.declare(table);
         table.group("generic", "@connection");
         new WaitCommand(topology, env).declare(table);
+        new WaitAofCommand(cluster, options, env).declare(table);
         new RedisClusterCommands(topology, clients, isStandalone).declare(table);
         new SentinelCommands(topology, options).declare(table);
         table.group("raft", "@raft");
@@ -147,8 +150,6 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         new RaftSubcommands(cluster).declare(table);
         ReadinessCheck.declare(cluster, table);
         new UhahaClusterCommands(cluster).declare(table);
-        SnapshotCommands saving = new SnapshotCommands(
-                cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
         saving.declare(table);
         table.group("server");
         saving.declareSave(table);
@@ -173,7 +174,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
             }
             handler.submit(client, command);
         } catch (CommandException e) {
-            client.error(ApplicationErrors.message(e));
+            client.error(UnsupportedRedisCommands.explain(command, ApplicationErrors.message(e)));
         }
         return true;
     }

@@ -44,17 +44,11 @@ final class ConfigCommands {
     private final Map<String, LiveSetting> live = new TreeMap<>();
     private final IgnoredRedisSettings unused = new IgnoredRedisSettings();
     private final ClientCounters counters;
-    private final CommandStats stats;
     private final Supplier<Client> clients;
 
     ConfigCommands(
-            Options options,
-            Collection<LiveSetting> transports,
-            ClientCounters counters,
-            CommandStats stats,
-            Supplier<Client> clients) {
+            Options options, Collection<LiveSetting> transports, ClientCounters counters, Supplier<Client> clients) {
         this.counters = counters;
-        this.stats = stats;
         this.clients = clients;
         HostPort at = HostPort.parse(options.address()).orElse(new HostPort("", 0));
         fixed.put("appendonly", "yes"); // Every write is in the log, so there are no periodic dumps.
@@ -104,11 +98,13 @@ final class ConfigCommands {
                 this::set);
         table.add(
                 spec("resetstat", Arity.arity(1)).help("Resets what INFO counts."),
-                BuiltInCommandHandler.answer((command, reply) -> {
-                    counters.reset();
-                    stats.reset();
-                    reply.ok();
-                }));
+                (client, command) -> client.answerOnMachineThread(
+                        reply -> {
+                            counters.reset(client.context().clock().getAsLong());
+                            client.context().machine().resetStatistics();
+                            reply.ok();
+                        },
+                        command));
         table.add(
                 spec("rewrite", Arity.arity(1)).help("Refused: a node does not change its configuration file."),
                 BuiltInCommandHandler.answer((command, reply) -> {

@@ -7,10 +7,15 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Redis;
+import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.CommandStatistics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,15 +27,11 @@ final class DiagnosticCommands {
                     + " measures.";
 
     private final SlowLog slowLog;
-    private final SnapshotStore snapshots;
     private final ClientMemoryBudget budget;
-    private final long startedSeconds;
 
-    DiagnosticCommands(SlowLog slowLog, SnapshotStore snapshots, ClientMemoryBudget budget, long wallNanos) {
+    DiagnosticCommands(SlowLog slowLog, ClientMemoryBudget budget) {
         this.slowLog = slowLog;
-        this.snapshots = snapshots;
         this.budget = budget;
-        this.startedSeconds = wallNanos / 1_000_000_000L;
     }
 
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -45,15 +46,8 @@ final class DiagnosticCommands {
         table.add(
                 CommandSpec.of("lolwut", Arity.atLeast(0), "readonly", "fast")
                         .help("Returns the version of Redis whose commands this node has.", "[VERSION version]"),
-                BuiltInCommandHandler.answer((command, reply) -> reply.verbatim("Redis ver. " + Redis.VERSION + "\n")));
-        table.add(
-                CommandSpec.of("lastsave", Arity.arity(0), "loading", "stale", "fast")
-                        .categories("@admin", "@dangerous")
-                        .help("Returns when the newest snapshot was taken, in seconds since the epoch."),
-                BuiltInCommandHandler.answer((command, reply) -> {
-                    SnapshotStore.SnapshotInfo newest = snapshots.newest();
-                    reply.integer(newest == null ? startedSeconds : newest.stamp() / 1_000_000_000L);
-                }));
+                (client, command) ->
+                        client.answer(reply -> reply.verbatim("Redis ver. " + client.redisVersion() + "\n"), command));
     }
 
     private void slowLog(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -115,7 +109,7 @@ final class DiagnosticCommands {
      * Declares {@code LATENCY} with the replies that Redis gives while latency monitoring is off, which is its default.
      */
     private static void latency(CommandRegistry.Builder<BuiltInCommandHandler> table) {
-        table.container("latency", "Latency events, which are not recorded: see SLOWLOG.");
+        table.container("latency", "Shows the latencies of commands. Latency events are not recorded.");
         table.add(
                 admin("latency|doctor", Arity.arity(1), "noscript").help("Says what to look at instead."),
                 BuiltInCommandHandler.answer((command, reply) -> reply.verbatim(NO_LATENCY)));
@@ -123,6 +117,11 @@ final class DiagnosticCommands {
                 admin("latency|graph", Arity.arity(2), "noscript").help("Says that there are no samples.", "event"),
                 BuiltInCommandHandler.answer((command, reply) ->
                         reply.error("ERR No samples available for event '" + command.string(1) + "'")));
+        table.add(
+                admin("latency|histogram", Arity.atLeast(1), "noscript")
+                        .help("Returns the latency distribution of these commands, or of all.", "[command ...]"),
+                (client, command) -> client.answerOnMachineThread(
+                        reply -> writeHistograms(client.context().counters().calls, command, reply), command));
         table.add(
                 admin("latency|history", Arity.arity(2), "noscript").help("Returns nothing.", "event"),
                 BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
@@ -132,6 +131,31 @@ final class DiagnosticCommands {
         table.add(
                 admin("latency|reset", Arity.atLeast(1), "noscript").help("Returns 0.", "[event ...]"),
                 BuiltInCommandHandler.answer((command, reply) -> reply.integer(0)));
+    }
+
+    private static void writeHistograms(CommandStatistics statistics, Command command, Reply reply) {
+        Set<String> wanted = new HashSet<>();
+        for (int i = 1; i < command.count(); i++) {
+            wanted.add(command.string(i).toLowerCase(Locale.ROOT));
+        }
+        Map<String, CallTally> tallies = statistics.tallies();
+        tallies.values().removeIf(tally -> tally.measuredCalls() == 0);
+        if (!wanted.isEmpty()) {
+            tallies.keySet().removeIf(name -> !wanted.contains(name) && !wanted.contains(name.split("\\|", 2)[0]));
+        }
+        reply.map(tallies.size());
+        tallies.forEach((name, tally) -> {
+            reply.text(name);
+            reply.map(2);
+            number("calls", tally.measuredCalls(), reply);
+            reply.text("histogram_usec");
+            Map<Long, Long> histogram = tally.cumulativeHistogram();
+            reply.map(histogram.size());
+            histogram.forEach((micros, calls) -> {
+                reply.integer(micros);
+                reply.integer(calls);
+            });
+        });
     }
 
     /** Returns the text of {@code MEMORY DOCTOR} for the given heap usage. */

@@ -9,8 +9,10 @@ import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -34,15 +36,15 @@ final class InfoCommand {
     private static final Logger LOG = LoggerFactory.getLogger(InfoCommand.class);
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
-    /** This section is long, so it is shown only on request, as in Redis. */
-    private static final String COMMANDS = "Commandstats";
+    /** These sections are long, so they are shown only on request, as in Redis. */
+    private static final Set<String> ON_REQUEST = Set.of("Commandstats", "Latencystats");
 
     private final NodeEnvironment env;
     private final Options options;
     private final ClusterAdmin cluster;
     private final RedisTopology topology;
     private final ClientCounters counters;
-    private final CommandStats commands;
+    private final SnapshotCommands snapshots;
     private final ClientMemoryBudget budget;
     private final Supplier<String> maxClients;
     private final long started;
@@ -53,7 +55,7 @@ final class InfoCommand {
             ClusterAdmin cluster,
             RedisTopology topology,
             ClientCounters counters,
-            CommandStats commands,
+            SnapshotCommands snapshots,
             ClientMemoryBudget budget,
             Supplier<String> maxClients) {
         this.env = env;
@@ -61,7 +63,7 @@ final class InfoCommand {
         this.cluster = cluster;
         this.topology = topology;
         this.counters = counters;
-        this.commands = commands;
+        this.snapshots = snapshots;
         this.budget = budget;
         this.maxClients = maxClients;
         this.started = env.nanoTime();
@@ -76,8 +78,11 @@ final class InfoCommand {
         boolean all = wanted.stream().anyMatch(EVERYTHING::contains);
         boolean isDefault = wanted.isEmpty() || wanted.contains("default");
         StringBuilder text = new StringBuilder();
-        sections(client).forEach((title, lines) -> {
-            if (all || (isDefault && !title.equals(COMMANDS)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
+        boolean wantsCommands = all || wanted.contains("commandstats") || wanted.contains("latencystats");
+        sections(client, wantsCommands).forEach((title, lines) -> {
+            if (all
+                    || (isDefault && !ON_REQUEST.contains(title))
+                    || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
                 lines.forEach((name, value) ->
                         text.append(name).append(':').append(value).append("\r\n"));
@@ -86,25 +91,29 @@ final class InfoCommand {
         return text.toString();
     }
 
-    private Map<String, Map<String, String>> sections(ClientHandler client) {
+    private Map<String, Map<String, String>> sections(ClientHandler client, boolean wantsCommands) {
         NodeStatus status = cluster.status();
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
-        sections.put("Server", lines(line -> server(status, line)));
+        sections.put("Server", lines(line -> server(status, client, line)));
         sections.put("Clients", lines(line -> clients(client, line)));
         sections.put("Memory", lines(this::memory));
         // Report loading while the state machine is rebuilt, so that clients that wait for Redis to load its data wait
         // for the rebuild.
-        sections.put(
-                "Persistence",
-                lines(line -> line.accept("loading", client.runner().outOfServiceError() == null ? 0 : 1)));
+        sections.put("Persistence", lines(line -> {
+            line.accept("loading", client.runner().outOfServiceError() == null ? 0 : 1);
+            InfoStatistics.persistence(client, snapshots.isSavingInBackground(), snapshots.lastSaveSeconds(), line);
+            line.accept("aof_enabled", MemoryLogStoreProvider.keepsLogOnDisk(options) ? 1 : 0);
+        }));
         sections.put("Stats", lines(line -> {
-            stats(line);
+            InfoStatistics.stats(client, env.nanoTime(), line);
             client.runner().keyTracker().reportStats(line);
         }));
         sections.put("Replication", lines(this::replication));
-        sections.put("CPU", lines(InfoCommand::cpu));
-        sections.put(COMMANDS, lines(commands::lines));
+        sections.put("CPU", lines(InfoStatistics::cpu));
+        Map<String, CallTally> tallies = wantsCommands ? counters.calls.tallies() : Map.of();
+        sections.put("Commandstats", lines(line -> InfoStatistics.commands(tallies, line)));
         sections.put("Errorstats", lines(this::errors));
+        sections.put("Latencystats", lines(line -> InfoStatistics.latencies(tallies, line)));
         sections.put("Cluster", lines(line -> line.accept("cluster_enabled", options.standalone() ? 0 : 1)));
         sections.put("Raft", lines(line -> {
             raft(status, line);
@@ -127,9 +136,9 @@ final class InfoCommand {
         return lines;
     }
 
-    private void server(NodeStatus status, BiConsumer<String, Object> line) {
+    private void server(NodeStatus status, ClientHandler client, BiConsumer<String, Object> line) {
         long uptime = (env.nanoTime() - started) / 1_000_000_000L;
-        line.accept("redis_version", Redis.VERSION);
+        line.accept("redis_version", client.redisVersion());
         line.accept("redis_mode", options.redirect() == Redirect.MOVED ? "cluster" : "standalone");
         line.accept(
                 "os",
@@ -140,6 +149,7 @@ final class InfoCommand {
         line.accept("process_id", ProcessHandle.current().pid());
         line.accept("run_id", String.format(Locale.ROOT, "%016x%024x", status.storeId(), started));
         line.accept("tcp_port", port(ownAddress(status)));
+        line.accept("server_time_usec", env.wallNanos() / 1_000);
         line.accept("uptime_in_seconds", uptime);
         line.accept("uptime_in_days", Duration.ofSeconds(uptime).toDays());
     }
@@ -166,6 +176,7 @@ final class InfoCommand {
         line.accept("maxclients", maxClients.get());
         line.accept("blocked_clients", client.context().connections().blockedCount());
         line.accept("tracking_clients", client.runner().keyTracker().clientCount());
+        InfoStatistics.clients(client, line);
     }
 
     private void memory(BiConsumer<String, Object> line) {
@@ -173,6 +184,7 @@ final class InfoCommand {
         long used = runtime.totalMemory() - runtime.freeMemory();
         line.accept("used_memory", used);
         line.accept("used_memory_human", human(used));
+        InfoStatistics.memory(used, line);
         line.accept("total_heap", runtime.totalMemory());
         line.accept("maxmemory", runtime.maxMemory());
         line.accept("maxmemory_human", human(runtime.maxMemory()));
@@ -183,13 +195,6 @@ final class InfoCommand {
 
     private static String human(long bytes) {
         return String.format(Locale.ROOT, "%.2fM", bytes / 1048576.0);
-    }
-
-    private void stats(BiConsumer<String, Object> line) {
-        line.accept("total_connections_received", counters.connections.sum());
-        line.accept("total_commands_processed", counters.commands.sum());
-        line.accept("instantaneous_ops_per_sec", counters.perSecond(env.nanoTime()));
-        line.accept("total_error_replies", counters.errors.total());
     }
 
     private void errors(BiConsumer<String, Object> line) {
@@ -220,13 +225,6 @@ final class InfoCommand {
                             + ",offset=" + node.applied() + ",lag=0");
         }
         line.accept("master_repl_offset", view.status.commitIndex());
-    }
-
-    private static void cpu(BiConsumer<String, Object> line) {
-        ProcessHandle.current().info().totalCpuDuration().ifPresent(cpu -> {
-            line.accept("used_cpu_sys", "0.000000");
-            line.accept("used_cpu_user", String.format(Locale.ROOT, "%.6f", cpu.toNanos() / 1e9));
-        });
     }
 
     private void raft(NodeStatus status, BiConsumer<String, Object> line) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class SnapshotCommands {
     private final NodeEnvironment environment;
     private final Path directory;
     private final long maxReadBytes;
+    private final long startedSeconds;
+    /** The number of {@code BGSAVE} commands whose snapshot has not ended. */
+    private final AtomicInteger backgroundSaves = new AtomicInteger();
     /** The thread that reads snapshot files, created by the first command that needs it. */
     private @Nullable EventThread readerThread;
 
@@ -45,6 +49,7 @@ final class SnapshotCommands {
         this.environment = environment;
         this.directory = directory;
         this.maxReadBytes = maxReadBytes;
+        this.startedSeconds = environment.wallNanos() / 1_000_000_000L;
     }
 
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -101,12 +106,29 @@ final class SnapshotCommands {
                 CommandSpec.of("bgrewriteaof", Arity.arity(0), "admin", "noscript", "no_async_loading")
                         .help("Like BGSAVE: a snapshot lets the log become shorter."),
                 inBackground("Background append only file rewriting started"));
+        table.add(
+                CommandSpec.of("lastsave", Arity.arity(0), "loading", "stale", "fast")
+                        .categories("@admin", "@dangerous")
+                        .help("Returns when the newest snapshot was taken, in seconds since the epoch."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.integer(lastSaveSeconds())));
+    }
+
+    /** Returns the time of the newest snapshot, or of the node's start if there is none. */
+    long lastSaveSeconds() {
+        SnapshotInfo newest = files.newest();
+        return newest == null ? startedSeconds : newest.stamp() / 1_000_000_000L;
+    }
+
+    /** Whether the snapshot of a {@code BGSAVE} is pending. Backup scripts poll {@code INFO} until it is not. */
+    boolean isSavingInBackground() {
+        return backgroundSaves.get() > 0;
     }
 
     private BuiltInCommandHandler inBackground(String answer) {
         return (client, command) -> client.answerLater(
                 () -> {
-                    cluster.snapshot();
+                    backgroundSaves.incrementAndGet();
+                    cluster.snapshot().whenComplete((index, failure) -> backgroundSaves.decrementAndGet());
                     return CompletableFuture.completedFuture(reply -> reply.simple(answer));
                 },
                 command);

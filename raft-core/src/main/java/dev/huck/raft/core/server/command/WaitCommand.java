@@ -42,23 +42,28 @@ final class WaitCommand {
 
     private void submit(ClientHandler client, Command command) {
         long wanted = command.integer(0);
+        long timeoutNanos = timeoutNanos(command, 1);
+        client.answerLater(
+                () -> {
+                    CompletableFuture<Consumer<Reply>> answer = new CompletableFuture<>();
+                    poll(client, wanted, environment.nanoTime(), timeoutNanos, answer);
+                    return answer;
+                },
+                command);
+    }
+
+    /** Parses a timeout in milliseconds, of which 0 means no limit. */
+    static long timeoutNanos(Command command, int argument) {
         long millis;
         try {
-            millis = command.integer(1);
+            millis = command.integer(argument);
         } catch (CommandException e) {
             throw new CommandException("ERR timeout is not an integer or out of range");
         }
         if (millis < 0) {
             throw new CommandException("ERR timeout is negative");
         }
-        client.answerLater(
-                () -> {
-                    CompletableFuture<Consumer<Reply>> answer = new CompletableFuture<>();
-                    long timeoutNanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
-                    poll(client, wanted, environment.nanoTime(), timeoutNanos, answer);
-                    return answer;
-                },
-                command);
+        return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     private void poll(

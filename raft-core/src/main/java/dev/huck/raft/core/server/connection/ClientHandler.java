@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -8,14 +9,15 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.SessionDetails;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -49,9 +51,10 @@ public final class ClientHandler
     private final boolean isCounted;
     private final CommandPipeline pipeline;
     private final CommandRouter router;
+    private final ClientCallObserver calls;
 
-    /** The subscriptions of this connection; null until its first subscription. State machine thread only. */
-    private @Nullable ClientSubscriptions subscriptions;
+    /** The subscriptions of this connection; null until its first subscription. Set by the state machine thread. */
+    private volatile @Nullable ClientSubscriptions subscriptions;
 
     private int taken;
     /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
@@ -103,6 +106,7 @@ public final class ClientHandler
                 connection, replicator, runner, backpressure, replies, context.metrics(), context.clock());
         this.caller = new ConnectionCallerIdentity(connection, replies, runner, context, principal);
         this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
+        this.calls = new ClientCallObserver(context, connection);
         this.isCounted = isCounted;
         if (isCounted) {
             replies.waitForLeaders();
@@ -128,19 +132,19 @@ public final class ClientHandler
         }
         taken++;
         CommandLookup lookup = context.commands().lookUp(command);
+        pipeline.countAs(isCounted ? calls.counterOf(command, lookup) : null);
+        submit(command, lookup, options);
+        pipeline.countAs(null);
+    }
+
+    private void submit(Command command, CommandLookup lookup, ReadOptions options) {
         String refusal = refusal(command, lookup);
         if (refusal != null) {
             refuse(command, lookup, refusal);
             return;
         }
-        // MONITOR does not show admin commands, because they may contain passwords.
-        if (context.pubSub().isMonitored() && replies.term == 0 && isCounted && !lookup.hasFlag("admin")) {
-            context.pubSub()
-                    .sendToMonitors(MonitorLineFormatter.of(
-                            command,
-                            database(),
-                            connection.remote(),
-                            context.wallClock().getAsLong()));
+        if (isCounted) {
+            calls.monitor(command, lookup, database());
         }
         if (mayBeSubscribedInResp2()
                 && isSubscribed()
@@ -352,6 +356,44 @@ public final class ClientHandler
     }
 
     @Override
+    public void handled(Command command, long nanos, @Nullable String error) {
+        CommandLookup lookup = context.commands().lookUp(command);
+        CommandCallCounter counter = calls.counterOf(command, lookup);
+        if (counter != null) {
+            counter.countOnConnectionThread(nanos, error);
+            calls.monitor(command, lookup, database());
+        }
+    }
+
+    /** Returns the Redis version that matches the commands that the cluster has enabled. Thread-safe. */
+    @Override
+    public String redisVersion() {
+        return context.machine().redisVersion(runner.versionInUse());
+    }
+
+    @Override
+    public void noTouch(boolean isOn) {
+        caller.noTouch(isOn);
+    }
+
+    @Override
+    public SessionDetails details() {
+        ClientSubscriptions known = subscriptions;
+        ClientSubscriptions.Counts counts = known == null ? ClientSubscriptions.Counts.NONE : known.counts();
+        Caller.Transaction transaction = caller.transaction();
+        return new SessionDetails(
+                counts.channels(),
+                counts.patterns(),
+                counts.shardChannels(),
+                counts.monitors(),
+                caller.isNoTouch(),
+                transaction == null ? -1 : transaction.queuedCommands(),
+                transaction == null ? 0 : transaction.watchedKeys(),
+                caller.attachmentBytes(),
+                heldBytes());
+    }
+
+    @Override
     public void reset() {
         setReadOptions(ReadOptions.DEFAULT);
         caller.reset();
@@ -375,6 +417,7 @@ public final class ClientHandler
             throw new CommandException(
                     "ERR this command is answered by the node itself: send it outside of the session");
         }
+        pipeline.countAs(isCounted ? calls.counterOf(carried, CommandLookup.NOT_FOUND) : null);
         router.routeInSession(carried, command);
     }
 

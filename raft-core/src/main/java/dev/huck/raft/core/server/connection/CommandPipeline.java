@@ -5,6 +5,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ final class CommandPipeline {
     private final ConnectionBackpressure backpressure;
     private final ReplyQueue replies;
     private final ClientCommandBatch batch;
+    private final LongSupplier clock;
     /** The operations of the current batch that need the log or the leader. */
     private List<QueuedClientCommand> forReplicator = new ArrayList<>();
 
@@ -51,6 +54,8 @@ final class CommandPipeline {
     private boolean batchHoldsBack;
 
     private boolean dropped;
+    /** Counts the command that is being submitted; null once an operation or a reply has taken the counter. */
+    private @Nullable CommandCallCounter callCounter;
 
     CommandPipeline(
             ClientConnection connection,
@@ -66,12 +71,18 @@ final class CommandPipeline {
         this.runner = runner;
         this.backpressure = backpressure;
         this.replies = replies;
+        this.clock = clock;
         this.batch = new ClientCommandBatch(backpressure, clock);
     }
 
     /** Whether the connection accepts no more commands. */
     boolean isClosed() {
         return replies.isClosed() || dropped;
+    }
+
+    /** Sets the counter for the next operation or reply; null if it does not count as a call. */
+    void countAs(@Nullable CommandCallCounter counter) {
+        callCounter = counter;
     }
 
     /** Adds a command that has to be prepared first. Later commands wait until it is answered. */
@@ -128,6 +139,8 @@ final class CommandPipeline {
     /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
     boolean enqueue(QueuedClientCommand operation, Command command) {
         if (batch.add(operation, command)) {
+            operation.callCounter = callCounter;
+            callCounter = null;
             return true;
         }
         metrics.add("rejected_over_budget", 1);
@@ -140,6 +153,8 @@ final class CommandPipeline {
      * closed, and the client gets only the earlier replies.
      */
     void enqueueMandatory(QueuedClientCommand operation) {
+        operation.callCounter = callCounter;
+        callCounter = null;
         if (!batch.addMandatory(operation)) {
             LOG.warn("closing {}: the pending commands of this node's clients use too much memory", replies);
             dropped = true;
@@ -177,7 +192,13 @@ final class CommandPipeline {
     private void answerNow(Consumer<ReplySink> respond) {
         ReplySink sink = connection.replies();
         hasUnflushedReplies = true;
+        CommandCallCounter counter = callCounter;
+        callCounter = null;
+        long start = counter == null ? 0 : clock.getAsLong();
         replies.write(sink, respond);
+        if (counter != null) {
+            counter.countOnConnectionThread(clock.getAsLong() - start, sink.lastError());
+        }
         if (sink.mark() > ReplyQueue.FLUSH_THRESHOLD_BYTES) {
             hasUnflushedReplies = false;
             replies.flush();

@@ -13,6 +13,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.WriteExecutor;
@@ -137,10 +138,11 @@ final class CommandRouter {
         // Read the epoch before the instance, so that a replacement in between is noticed.
         int epoch = context.current().epoch();
         caller.beginRouting();
+        boolean wasInTransaction = caller.isInTransaction();
         try {
             context.machine().command(routing, command);
         } catch (Throwable e) {
-            String message = ApplicationErrors.inRouting(command, e);
+            String message = UnsupportedRedisCommands.explain(command, ApplicationErrors.inRouting(command, e));
             pipeline.error(message, sink -> sink.failure(message));
             return;
         }
@@ -156,6 +158,9 @@ final class CommandRouter {
             case TAKE_OVER -> takeOver(command);
             case READ -> read(command, requested, epoch);
             case REPLY -> {
+                if (wasInTransaction && caller.isInTransaction()) {
+                    pipeline.countAs(null); // A queued command counts when it runs.
+                }
                 Consumer<Reply> respond = routing.reply();
                 pipeline.answer(respond == null ? Reply::nil : respond, command);
             }
@@ -234,7 +239,8 @@ final class CommandRouter {
                 options.minIndex(),
                 routing,
                 epoch);
-        read.dependsOnCaller = caller.wasInspected() || isTracking;
+        read.isNoTouch = caller.isNoTouch();
+        read.dependsOnCaller = caller.wasInspected() || isTracking || read.isNoTouch;
         markTracking(read);
         if (read.isForReplicator()) {
             pipeline.enqueueForReplicator(read, command);

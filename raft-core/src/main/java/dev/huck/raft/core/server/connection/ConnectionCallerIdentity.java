@@ -30,9 +30,10 @@ final class ConnectionCallerIdentity implements Caller {
     private final BuiltInCommandTable commands;
     private final @Nullable ConnectionPrincipal principal;
     private final ClientMemoryBudget budget;
-    private @Nullable Object attachment;
+    private volatile @Nullable Object attachment;
     /** The bytes that the attachment is charged to the memory budget. */
-    private long attachmentBytes;
+    private volatile long attachmentBytes;
+    private volatile boolean isNoTouch;
 
     /** The selected database, which any thread may read. */
     private volatile int database;
@@ -84,6 +85,7 @@ final class ConnectionCallerIdentity implements Caller {
     /** Resets the database, the attachment and the login to those of a new connection. */
     void reset() {
         select(0);
+        noTouch(false);
         attach(null);
         if (principal != null) {
             principal.logout();
@@ -252,5 +254,31 @@ final class ConnectionCallerIdentity implements Caller {
         }
         attachmentBytes = bytes;
         return true;
+    }
+
+    /** Returns the client's transaction; null if it has neither an open transaction nor watched keys. Thread-safe. */
+    @Nullable
+    Transaction transaction() {
+        return attachment instanceof Transaction transaction ? transaction : null;
+    }
+
+    /** Whether the client's commands are being queued for {@code EXEC}. */
+    boolean isInTransaction() {
+        Transaction transaction = transaction();
+        return transaction != null && transaction.queuedCommands() >= 0;
+    }
+
+    /** Returns the declared memory of the attachment. Thread-safe. */
+    long attachmentBytes() {
+        return attachmentBytes;
+    }
+
+    /** Whether {@code CLIENT NO-TOUCH} is on. Thread-safe. */
+    boolean isNoTouch() {
+        return isNoTouch;
+    }
+
+    void noTouch(boolean isOn) {
+        isNoTouch = isOn;
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.spi.SessionDetails;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,9 @@ public final class ConnectionRegistry {
     interface RegisteredClient {
         /** Whether the client's oldest command is blocked. Thread-safe. */
         boolean isBlocked();
+
+        /** Returns the client's subscriptions and transaction. Thread-safe. */
+        SessionDetails details();
 
         /** Disconnects the client if its user was deleted or has lost a subscribed channel. State machine thread only. */
         void recheckPermissions();
@@ -45,6 +49,11 @@ public final class ConnectionRegistry {
 
     void unregisterInProcess(Client client) {
         inProcess.remove(client);
+    }
+
+    /** Returns the details of all connected clients. */
+    public List<SessionDetails> details() {
+        return aclClients.stream().map(RegisteredClient::details).toList();
     }
 
     /** Returns the number of blocked clients. */

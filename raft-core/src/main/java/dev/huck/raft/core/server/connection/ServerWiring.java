@@ -1,11 +1,14 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -19,6 +22,7 @@ import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the state machine thread and the context of the connections, and connects the two. Connections call {@link StateMachineRunner}
@@ -76,6 +80,19 @@ public final class ServerWiring implements ConnectedClients {
                 pubSub,
                 command -> commands.lookUp(command).spec());
         this.runner = new StateMachineRunner(env, options, state, snapshots, shared, this);
+        state.observer().reportTo(counters, this::specOf, this::monitorScript);
+    }
+
+    private @Nullable CommandSpec specOf(Command command) {
+        CommandSpec spec = context.commands().lookUp(command).spec();
+        return spec == null ? state.machine().commands().spec(command) : spec;
+    }
+
+    private void monitorScript(Command command, int database) {
+        if (context.pubSub().isMonitored()) {
+            long now = context.wallClock().getAsLong();
+            context.pubSub().sendToMonitors(MonitorLineFormatter.of(command, database, "lua", now));
+        }
     }
 
     private long now() {

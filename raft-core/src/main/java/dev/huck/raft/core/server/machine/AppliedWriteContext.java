@@ -33,6 +33,7 @@ public final class AppliedWriteContext implements WriteContext {
     private long nanos;
     private long seed;
     private int version = 1;
+    private ExecutionObserver observer = new ExecutionObserver();
     private @Nullable RandomGenerator random;
     private boolean isBlockingAllowed;
     private boolean mayBlock;
@@ -337,5 +338,30 @@ public final class AppliedWriteContext implements WriteContext {
             random = made;
         }
         return made;
+    }
+
+    /** Returns the receiver of the state machine's reports for statistics. */
+    public ExecutionObserver observer() {
+        return observer;
+    }
+
+    /** Sets the receiver of the state machine's reports for statistics. */
+    public void observer(ExecutionObserver receiver) {
+        observer = receiver;
+    }
+
+    @Override
+    public void countLookup(boolean isHit) {
+        observer.lookedUp(isHit);
+    }
+
+    @Override
+    public void ranInTransaction(Command command, @Nullable String error) {
+        observer.ranInTransaction(command, error);
+    }
+
+    @Override
+    public void ranInScript(Command command, int database, @Nullable String error) {
+        observer.ranInScript(command, database, error);
     }
 }

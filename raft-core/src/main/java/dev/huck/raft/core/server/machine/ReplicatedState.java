@@ -48,6 +48,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private static final class CurrentReadContext implements ReadContext {
         private final LongSupplier leaderClock;
         private final LongSupplier ownClock;
+        private final ExecutionObserver observer = new ExecutionObserver();
+        private boolean isNoTouch;
         private long index;
         private long nanos;
         private boolean live;
@@ -98,6 +100,16 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         @Override
         public void propose(Duration delay, Supplier<Command> write) {
             proposals.accept(delay, write);
+        }
+
+        @Override
+        public void countLookup(boolean isHit) {
+            observer.lookedUp(isHit);
+        }
+
+        @Override
+        public boolean isNoTouch() {
+            return isNoTouch;
         }
     }
 
@@ -329,5 +341,15 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         machine = fresh;
         epoch++;
         outOfServiceError = null;
+    }
+
+    /** Returns the receiver of the state machine's reports for statistics. */
+    public ExecutionObserver observer() {
+        return readPoint.observer;
+    }
+
+    /** Sets whether the next read comes from a client with {@code CLIENT NO-TOUCH}. */
+    public void noTouch(boolean isOn) {
+        readPoint.isNoTouch = isOn;
     }
 }

@@ -10,6 +10,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +28,18 @@ public final class SnapshotTaker {
     private final SnapshotStore files;
     private final EventThread snapshotThread;
     private final Replicator replicator;
+    private final LongSupplier clock;
+    private final AtomicInteger inProgress = new AtomicInteger();
+    private volatile long lastSeconds = -1;
     private volatile @Nullable String lastFailure;
 
     public SnapshotTaker(
-            ReplicatedState state, SnapshotStore files, EventThread snapshotThread, Replicator replicator) {
+            ReplicatedState state,
+            SnapshotStore files,
+            EventThread snapshotThread,
+            Replicator replicator,
+            LongSupplier clock) {
+        this.clock = clock;
         this.state = state;
         this.files = files;
         this.snapshotThread = snapshotThread;
@@ -38,6 +49,16 @@ public final class SnapshotTaker {
     /** Returns why the last snapshot failed; null if it was saved, or if none was attempted. Thread-safe. */
     public @Nullable String lastFailure() {
         return lastFailure;
+    }
+
+    /** Whether a snapshot is being written. Thread-safe. */
+    public boolean isWriting() {
+        return inProgress.get() > 0;
+    }
+
+    /** Returns how long the last snapshot took to write; -1 before the first. Thread-safe. */
+    public long lastSeconds() {
+        return lastSeconds;
     }
 
     /** Captures the current state and starts saving it. Called on the state machine thread, between two entries. */
@@ -73,10 +94,14 @@ public final class SnapshotTaker {
                 throw new IOException("the machine has been replaced meanwhile, and its state may be wrong");
             }
         };
+        inProgress.incrementAndGet();
         snapshotThread.execute(() -> {
+            long start = clock.getAsLong();
             try {
                 save(position, configuration, stamp, digest, whole);
             } finally {
+                lastSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - start);
+                inProgress.decrementAndGet();
                 discard(snapshot);
             }
         });

@@ -34,6 +34,13 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     private long chargedBytes;
 
     private boolean monitors;
+    /** The state after the last change, for other threads. */
+    private volatile Counts counts = Counts.NONE;
+
+    /** How many subscriptions of each type a client has, and whether it has sent {@code MONITOR}. */
+    public record Counts(int channels, int patterns, int shardChannels, boolean monitors) {
+        public static final Counts NONE = new Counts(0, 0, 0, false);
+    }
 
     /** Writes to a connection between its replies. */
     public interface MessageSender {
@@ -137,7 +144,17 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
                         SubscriptionRegistry.bytes(name), each.getKey() == SubscriptionType.PATTERN)));
     }
 
+    /** Returns the numbers of subscriptions. Thread-safe. */
+    public Counts counts() {
+        return counts;
+    }
+
     private void changed() {
+        counts = new Counts(
+                of(SubscriptionType.CHANNEL).size(),
+                of(SubscriptionType.PATTERN).size(),
+                of(SubscriptionType.SHARD).size(),
+                monitors);
         boolean subscribes = names.values().stream().anyMatch(some -> !some.isEmpty());
         replies.receivesPushes(monitors || subscribes, subscribes);
     }

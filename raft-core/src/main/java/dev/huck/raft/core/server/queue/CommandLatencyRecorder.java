@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.queue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.LatencyHistogram;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
@@ -25,7 +26,8 @@ public final class CommandLatencyRecorder {
     private final Map<String, LatencyHistogram> byName;
     private final ReplicatedState state;
     private final NodeEnvironment environment;
-    private final LatencyHistogram[] answered = new LatencyHistogram[MAX_BUFFERED];
+    private final @Nullable LatencyHistogram[] answered = new LatencyHistogram[MAX_BUFFERED];
+    private final @Nullable CommandCallCounter[] executed = new CommandCallCounter[MAX_BUFFERED];
     private final long[] arrivalTimes = new long[MAX_BUFFERED];
     private int count;
 
@@ -76,13 +78,18 @@ public final class CommandLatencyRecorder {
         }
     }
 
-    /** Records that an operation was answered. Built-in commands and commands forwarded by a follower are ignored. */
+    /** Records that an operation was answered. The metrics leave out built-in commands. */
     public void answered(@Nullable QueuedClientCommand operation) {
-        Command command = operation == null ? null : operation.command;
-        if (operation == null || command == null || operation.replies.term != 0) {
+        if (operation == null || operation.replies.term != 0) {
             return; // A forwarded command is counted by the follower that received it.
         }
-        answered[count] = histogram(command);
+        Command command = operation.command;
+        CommandCallCounter counter = operation.callCounter;
+        if (command == null && counter == null) {
+            return;
+        }
+        answered[count] = command == null ? null : histogram(command);
+        executed[count] = counter != null && counter.count(operation.replies.lastError()) ? counter : null;
         arrivalTimes[count] = operation.arrivedAt;
         if (++count == MAX_BUFFERED) {
             endBatch();
@@ -110,7 +117,14 @@ public final class CommandLatencyRecorder {
         if (count > 0) {
             long now = environment.nanoTime();
             for (int i = 0; i < count; i++) {
-                answered[i].add(now - arrivalTimes[i]);
+                LatencyHistogram histogram = answered[i];
+                CommandCallCounter counter = executed[i];
+                if (histogram != null) {
+                    histogram.add(now - arrivalTimes[i]);
+                }
+                if (counter != null) {
+                    counter.addLatency(now - arrivalTimes[i]);
+                }
             }
             count = 0;
         }

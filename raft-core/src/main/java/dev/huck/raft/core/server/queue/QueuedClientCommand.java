@@ -12,6 +12,7 @@ import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.util.concurrent.CompletionException;
@@ -162,6 +163,10 @@ public final class QueuedClientCommand implements ClientRequest {
      * Whether a read depends on its caller's identity, which no other node knows. Set before the operation is queued.
      */
     public boolean dependsOnCaller;
+    /** Whether the client of a read has turned on {@code CLIENT NO-TOUCH}. Set before the operation is queued. */
+    public boolean isNoTouch;
+    /** Counts the client's command when the operation is answered; null if the operation does not count. */
+    public @Nullable CommandCallCounter callCounter;
 
     /** Whether the client has tracking on, so that its own node must run the command. Set before it is queued. */
     public boolean isFromTrackingClient;

@@ -210,6 +210,11 @@ public final class ReplyQueue {
         return guard;
     }
 
+    /** Returns the message of the last reply if that reply is an error, and otherwise null. */
+    public @Nullable String lastError() {
+        return closed ? null : connection.replies().lastError();
+    }
+
     /** Closes the connection at once, for example because its replies would not match its commands. */
     public void abort() {
         connection.close();
