@@ -179,12 +179,12 @@ public final class ClientInfo {
         return readingChanged;
     }
 
-    /** Returns the client's line for {@code CLIENT LIST}, in Redis's format. */
+    /** Returns the client's line for {@code CLIENT LIST}, in Redis's format. Java hides the file descriptor. */
     String line() {
         long now = System.nanoTime();
         Session known = session;
         SessionDetails details = details();
-        return "id=" + id + " addr=" + socket.remote() + " laddr=" + local + " fd=" + socket.fileDescriptor()
+        return "id=" + id + " addr=" + socket.remote() + " laddr=" + local + " fd=-1"
                 + " name=" + name + " age=" + ageSeconds()
                 + " idle=" + TimeUnit.NANOSECONDS.toSeconds(now - socket.activeNanos())
                 + " flags=" + flags(details) + " db=" + (known == null ? 0 : known.database())

@@ -74,11 +74,6 @@ public final class ClientSocket {
         return formatAddress(channel.localAddress());
     }
 
-    /** Returns the socket's file descriptor; -1 with Java's selectors, which hide it. */
-    public int fileDescriptor() {
-        return channel instanceof EpollSocketChannel epoll ? epoll.fd().intValue() : -1;
-    }
-
     public boolean isOpen() {
         return channel.isOpen();
     }
