@@ -64,6 +64,17 @@ install_promtool() {
   ) >"$scratch" 2>&1 || skipped "installing promtool: $(tail -n 1 "$scratch")"
 }
 
+# The clone is compared with Redis 8.8. Only the server goes on the path, because its folder also has an openssl.
+install_reference_redis() {
+  if conda redis-server=8.8; then
+    mkdir -p "$tools/reference-redis"
+    ln -sf "$tools/redis-server/bin/redis-server" "$tools/reference-redis/"
+    PATH=$tools/reference-redis:$PATH
+  else
+    skipped 'installing Redis 8.8: micromamba could not install it'
+  fi
+}
+
 # install_node_clients MODULE
 install_node_clients() {
   command -v npm >/dev/null || debian nodejs npm
@@ -96,6 +107,7 @@ install_common() {
     exit 1
   }
   debian redis-tools redis-server python3-redis curl
+  install_reference_redis
   install_promtool
   install_node_clients example-clone
 }

@@ -26,8 +26,8 @@ class DumpRestoreRedisComparisonIT {
     Path folder;
 
     @BeforeEach
-    void needsRedis() {
-        RequiredPrograms.require("redis-server");
+    void needsRedis() throws Exception {
+        RequiredPrograms.requireRedis88();
     }
 
     @Test

@@ -35,7 +35,7 @@ class HyperLogLogIT {
 
     @BeforeEach
     void startRedis() throws Exception {
-        RequiredPrograms.require("redis-server");
+        RequiredPrograms.requireRedis88();
         redis = new ReferenceRedisServer(folder);
         real = redis.connect();
     }

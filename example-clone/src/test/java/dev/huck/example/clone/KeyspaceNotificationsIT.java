@@ -31,7 +31,7 @@ class KeyspaceNotificationsIT {
 
     @Test
     void randomCommandsPublishTheSameNotificationsAsInRedis() throws Exception {
-        RequiredPrograms.require("redis-server");
+        RequiredPrograms.requireRedis88();
         CloneMachine machine = new CloneMachine();
         SynchronousTestNode node = new SynchronousTestNode(machine);
         SynchronousTestNode.TestClient ours = node.connect();

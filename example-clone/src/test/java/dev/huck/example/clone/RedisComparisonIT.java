@@ -88,7 +88,7 @@ class RedisComparisonIT {
 
     @BeforeEach
     void startRedis() throws Exception {
-        RequiredPrograms.require("redis-server");
+        RequiredPrograms.requireRedis88();
         // Redis checks the timeouts of blocked clients only this many times a second.
         redis = new ReferenceRedisServer(folder, "--hz", "500");
     }

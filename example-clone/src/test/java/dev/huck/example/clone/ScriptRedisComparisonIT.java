@@ -27,7 +27,7 @@ class ScriptRedisComparisonIT {
 
     @BeforeEach
     void start() throws Exception {
-        RequiredPrograms.require("redis-server");
+        RequiredPrograms.requireRedis88();
         redis = new ReferenceRedisServer(folder);
     }
 

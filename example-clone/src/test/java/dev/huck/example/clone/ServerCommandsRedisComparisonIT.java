@@ -94,7 +94,7 @@ class ServerCommandsRedisComparisonIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        RequiredPrograms.require("redis-server");
+        RequiredPrograms.requireRedis88();
         redis = new ReferenceRedisServer(folder);
         cluster = new ClusterProcesses(folder);
         cluster.grow(1);

@@ -1,5 +1,7 @@
 package dev.huck.harness;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
@@ -23,6 +25,16 @@ public final class RequiredPrograms {
     public static void require(String name) {
         if (!exists(name)) {
             skip(name + " is not on the path");
+        }
+    }
+
+    /** Skips the test unless the first redis-server on the path has the version whose replies the clone gives. */
+    public static void requireRedis88() throws IOException {
+        require("redis-server");
+        Process process = new ProcessBuilder("redis-server", "--version").start();
+        String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!version.contains(" v=8.8.")) {
+            skip("the first redis-server on the path is not version 8.8, which conda-forge has: " + version.strip());
         }
     }
 
