@@ -183,8 +183,8 @@ class BlockedClientsTest {
     }
 
     @Test
-    void blockedClientIgnoresAValueOfAnotherType() throws Exception {
-        CompletableFuture<Result> one = sendAndAwaitBlocked(first, "BLPOP a b 0");
+    void valueOfAnotherTypeDoesNotWakeABlockedClient() throws Exception {
+        CompletableFuture<Result> one = sendAndAwaitBlocked(first, "BLPOP b a 0");
         ask(third, "SET a text");
         ask(third, "RPUSH b 1");
         assertEquals(pair("b", "1"), answer(one));
@@ -223,7 +223,7 @@ class BlockedClientsTest {
             ask(third, line);
         }
         assertEquals(5, ((Result.Array) ask(third, "EXEC")).elements().size());
-        assertEquals(pair("a", "1"), answer(one), "the list that appeared first");
+        assertEquals(pair("b", "2"), answer(one), "the list that the command names first");
     }
 
     @Test

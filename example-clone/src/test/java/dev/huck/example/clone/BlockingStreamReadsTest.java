@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.store.StoredValue;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests clients that block on streams, on real nodes. The clients are connected to a follower. */
 class BlockingStreamReadsTest {
-    private static final String GONE = "UNBLOCKED the stream key no longer exists";
+    private static final String GONE =
+            "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
@@ -163,7 +165,8 @@ class BlockingStreamReadsTest {
             ask("DEL s", "XGROUP CREATE s g $ MKSTREAM");
             CompletableFuture<Result> consumer = sendAndAwaitBlocked("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
             ask(end);
-            assertEquals(GONE, answer(consumer), end);
+            assertEquals(
+                    end.startsWith("SET") ? StoredValue.wrongType().getMessage() : GONE, answer(consumer), end);
         }
     }
 
@@ -172,7 +175,22 @@ class BlockingStreamReadsTest {
         ask("XGROUP CREATE s g $ MKSTREAM");
         CompletableFuture<Result> consumer = sendAndAwaitBlocked("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
         ask("XGROUP DESTROY s g");
-        assertEquals("NOGROUP the consumer group this client was blocked on no longer exists", answer(consumer));
+        assertEquals(GONE, answer(consumer));
+    }
+
+    @Test
+    void wokenReaderGetsTheEntriesOfAllItsStreams() throws Exception {
+        CompletableFuture<Result> reader = sendAndAwaitBlocked("XREAD BLOCK 0 STREAMS s t + $");
+        ask("MULTI", "XADD t 1 f a", "XADD s 2 f b", "XADD s 3 f c", "EXEC");
+        assertEquals("s 3-0 f c t 1-0 f a", answer(reader));
+    }
+
+    @Test
+    void blockedConsumerExistsBeforeItGetsAnEntry() throws Exception {
+        ask("XGROUP CREATE s g $ MKSTREAM");
+        var unused = sendAndAwaitBlocked("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        String consumers = ask("XINFO CONSUMERS s g");
+        assertTrue(consumers.matches("name c pending 0 idle \\d+ inactive -1"), consumers);
     }
 
     @Test

@@ -95,7 +95,8 @@ class CollectionTypesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "RPUSH, LLEN, LPOP, 1000, quicklist",
+        "RPUSH, LLEN, LPOP, 5, listpack",
+        "RPUSH, LLEN, LPOP, 2000, quicklist",
         "HSET, HLEN, HDEL, 5, listpack",
         "SADD, SCARD, SREM, 5, intset",
         "ZADD, ZCARD, ZREM, 5, listpack",

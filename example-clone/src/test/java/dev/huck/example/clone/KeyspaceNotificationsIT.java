@@ -39,7 +39,7 @@ class KeyspaceNotificationsIT {
                 machine.commands(),
                 RandomGeneratorFactory.of("L64X128MixRandom").create(SEED),
                 // The commands listed below are left out because they leave Huck and Redis with different data.
-                List.of("pfadd", "pfcount", "pfmerge", "spop", "zrangestore", "zremrangebylex"));
+                List.of("pfadd", "pfcount", "pfmerge", "delifeq", "spop", "zrangestore", "zremrangebylex"));
         try (ReferenceRedisServer redis = new ReferenceRedisServer(folder);
                 ReferenceRedisServer.Connection theirs = redis.connect();
                 ReferenceRedisServer.Connection listener = redis.connect();

@@ -200,6 +200,12 @@ final class RandomCommandGenerator {
             words.set(from, any(bounds));
             words.set(from + 1, any(bounds));
         }
+        if (spec.name().equals("msetex") && random.nextInt(10) > 0) {
+            long options = words.stream()
+                    .dropWhile(word -> !word.matches("NX|XX|[EP]X(AT)?|KEEPTTL"))
+                    .count();
+            words.set(0, "" + (words.size() - options) / 2);
+        }
         if (spec.name().startsWith("sort") && words.contains("BY")) {
             // Use a list, because a set has no defined order for elements with equal weights.
             words.set(0, "list" + random.nextInt(3));

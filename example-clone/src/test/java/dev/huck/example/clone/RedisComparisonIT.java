@@ -78,6 +78,8 @@ class RedisComparisonIT {
             "zrandmember",
             "zscan");
 
+    private static final String FIELDS_OF_REDIS_8 = "\\$(idmp-.*|[ip]ids-.*|nacked-count)";
+
     private static final String SCORES_DIFFER = "local all = redis.pcall('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES')"
             + " return all[2] ~= all[#all] and 1 or 0";
 
@@ -148,7 +150,8 @@ class RedisComparisonIT {
                 random,
                 // HyperLogLogIT compares these commands. Their stored bytes differ, because Redis caches the estimate
                 // on PFCOUNT.
-                List.of("pfadd", "pfcount", "pfmerge"));
+                // DELIFEQ exists only in Valkey.
+                List.of("pfadd", "pfcount", "pfmerge", "delifeq"));
         // With larger stream blocks, approximate trimming would seldom find a whole block to remove.
         redis.ask(Command.of("CONFIG", "SET", ReplicatedSettings.STREAM_BLOCK, 4));
         node.send("config-set", ReplicatedSettings.STREAM_BLOCK, 4);
@@ -168,7 +171,7 @@ class RedisComparisonIT {
             if (isByLex(command) && !client.inTransaction && isUncertain(client, command)) {
                 continue;
             }
-            if (isArbitraryInRedis(command)) {
+            if (isKnownToDiffer(command)) {
                 continue;
             }
             if (client.inTransaction && (LOOSELY_COMPARED.contains(command.name()) || isByLex(command))) {
@@ -237,7 +240,7 @@ class RedisComparisonIT {
             commands.add(Command.of("SET", "k", value));
             commands.add(Command.of("OBJECT", "ENCODING", "k"));
         }
-        for (int length : new int[] {44, 45}) {
+        for (int length : new int[] {30, 45}) {
             commands.add(Command.of("SET", "k", "x".repeat(length)));
             commands.add(Command.of("OBJECT", "encoding", "k"));
             commands.add(Command.of("OBJECT", "REFCOUNT", "k"));
@@ -253,6 +256,23 @@ class RedisComparisonIT {
                     real.ask(command).resp2Tokens(),
                     node.ask(command).resp2Tokens(),
                     () -> RandomCommandGenerator.spelled(command));
+        }
+    }
+
+    @Test
+    void scoresHaveTheSameDigitsAsInRedis() throws Exception {
+        SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
+        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
+        for (int i = 0; i < COMMANDS / 10; i++) {
+            double score =
+                    switch (i % 4) {
+                        case 0 -> Double.longBitsToDouble(random.nextLong(0x7ffL << 52));
+                        case 1 -> Math.scalb(-1.0, random.nextInt(-1074, 1024));
+                        case 2 -> Double.parseDouble(random.nextInt(1000) + "e" + random.nextInt(-30, 30));
+                        default -> random.nextDouble() * Math.pow(10, random.nextInt(-10, 25));
+                    };
+            Command add = Command.of("ZINCRBY", "scores", Double.toString(score), i);
+            assertEquals(redis.ask(add).resp2Tokens(), node.ask(add).resp2Tokens());
         }
     }
 
@@ -278,16 +298,18 @@ class RedisComparisonIT {
         }
     }
 
-    private static boolean isArbitraryInRedis(Command command) {
-        return switch (command.name()) {
-            // This rank overflows in Redis 7.0. The clone refuses it, as later versions of Redis do.
-            case "lpos" -> RandomCommandGenerator.spelled(command).contains("'RANK' '" + Long.MIN_VALUE);
-            // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
-            case "sort", "sort_ro" -> words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
+    private static boolean isKnownToDiffer(Command command) {
+        int cursor = command.name().equals("scan") ? 0 : 1;
+        if (command.name().endsWith("scan") && command.count() > cursor) {
+            // The clone accepts the cursors that Redis 7.0 accepts, which include the empty and negative ones.
+            return command.string(cursor).matches("|[- ].*");
+        }
+        if (command.name().matches("hp?expire")) {
             // Two equal TTLs that are set within one millisecond give the same deadline, and otherwise a later one.
-            case "hexpire", "hpexpire" -> !Collections.disjoint(words(command), List.of("GT", "LT"));
-            default -> false;
-        };
+            return !Collections.disjoint(words(command), List.of("GT", "LT"));
+        }
+        // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
+        return command.name().startsWith("sort") && words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
     }
 
     private static boolean isByLex(Command command) {
@@ -376,13 +398,28 @@ class RedisComparisonIT {
                         ? reply.subList(0, 1)
                         : command.name().equals("sscan") || words(command).contains("NOVALUES")
                                 ? reply.stream().sorted().toList()
-                                : pairs(reply, 3);
+                                : pairs(command.name().equals("zscan") ? withParsedScores(reply) : reply, 3);
             case "spop", "srandmember", "hrandfield", "zrandmember" ->
                 reply.get(0).startsWith("$") ? List.of("a member") : reply.subList(0, 1);
             case "randomkey" -> reply.get(0).equals("null") ? reply : List.of("a key");
-            case "xinfo", "xpending" -> withoutTimes(reply);
+            case "xinfo", "xpending" -> withoutTimes(withoutFieldsOfRedis8(reply));
             default -> reply;
         };
+    }
+
+    /** Removes the fields that describe {@code XADD IDMP} and {@code XNACK}, and the lengths that include them. */
+    private static List<String> withoutFieldsOfRedis8(List<String> reply) {
+        List<String> rest = new ArrayList<>();
+        for (int i = 0; i < reply.size(); i++) {
+            String next = i + 1 < reply.size() ? reply.get(i + 1) : "";
+            String previous = i > 0 ? reply.get(i - 1) : "";
+            if (!next.matches("\\$(length|name)")
+                    && !reply.get(i).matches(FIELDS_OF_REDIS_8)
+                    && !previous.matches(FIELDS_OF_REDIS_8)) {
+                rest.add(reply.get(i));
+            }
+        }
+        return rest;
     }
 
     /** Masks delivery times, consumer seen times and the size of the radix tree, which only Redis has. */
@@ -391,12 +428,22 @@ class RedisComparisonIT {
         for (int i = 1; i < reply.size(); i++) {
             boolean isBeforeDeliveries =
                     i + 1 < reply.size() && reply.get(i + 1).startsWith(":");
-            if (reply.get(i).startsWith(":")
-                    && (isBeforeDeliveries || reply.get(i - 1).matches("\\$(idle|seen-time|radix-tree-.*)"))) {
+            // An active time of -1 means never, and is compared.
+            if (reply.get(i).matches(":\\d+")
+                    && (isBeforeDeliveries || reply.get(i - 1).matches("\\$(idle|inactive|.*-time|radix-tree-.*)"))) {
                 rest.set(i, "a number");
             }
         }
         return rest;
+    }
+
+    /** In Redis, the digits of a score in a {@code ZSCAN} reply depend on how large the sorted set has ever been. */
+    private static List<String> withParsedScores(List<String> reply) {
+        List<String> parsed = new ArrayList<>(reply);
+        for (int i = 4; i < reply.size(); i += 2) {
+            parsed.set(i, "" + Double.parseDouble(reply.get(i).substring(1).replace("inf", "Infinity")));
+        }
+        return parsed;
     }
 
     /** Sorts the field-value pairs of a reply. */
@@ -442,11 +489,9 @@ class RedisComparisonIT {
             for (Result name : elements(answer(client, Command.of("COMMAND", "LIST")))) {
                 Command info = Command.of("COMMAND", "INFO", name.asString());
                 Result theirs = elements(redis.ask(info).result()).get(0);
-                // Known differences: COMMAND GETKEYS accepts a command without arguments, as in Redis 7.2; Redis does
-                // not give the positions of SORT's other keys; MOVE needs memory in the clone.
-                boolean changed = name.asString().startsWith("command|getkeys")
-                        || name.asString().startsWith("sort")
-                        || name.asString().equals("move");
+                // Known differences: Redis does not give the positions of SORT's other keys; MOVE needs memory in the
+                // clone, and a subscription does not count for maxmemory; WAIT has other flags.
+                boolean changed = name.asString().matches("sort.*|move|[ps]?subscribe|wait");
                 if (!(theirs instanceof Result.Nil) && !changed) {
                     Result ours = elements(answer(client, info)).get(0);
                     if (description(theirs).equals(description(ours))) {

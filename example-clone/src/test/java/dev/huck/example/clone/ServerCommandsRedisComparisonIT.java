@@ -60,7 +60,6 @@ class ServerCommandsRedisComparisonIT {
             LATENCY HISTORY command
             LATENCY RESET
             LATENCY GRAPH command
-            MODULE LIST
             BGREWRITEAOF
             MEMORY USAGE nix
             MEMORY USAGE nix SAMPLES

@@ -52,13 +52,13 @@ final class StreamCommandGenerator {
             case 0, 1, 2, 3, 4, 5, 6 ->
                 "xadd " + key + maybe(8, "NOMKSTREAM") + maybe(8, trim()) + " " + newId() + " f v" + maybe(2, "g 1");
             case 7 -> "xtrim " + key + " " + trim();
-            case 8 -> "xdel " + key + ids();
+            case 8 -> any("xdel " + key + ids(), "xdelex " + key + policy() + countedIds());
             case 9 -> "xrange " + key + " " + bound("-") + " " + bound("+") + count();
             case 10 -> "xrevrange " + key + " " + bound("+") + " " + bound("-") + count();
-            case 11 -> "xread" + count() + block() + streams("$");
+            case 11 -> "xread" + count() + block() + streams(any("$", "+"));
             case 12, 13, 14, 15 ->
                 "xreadgroup GROUP " + group() + " " + consumer() + count() + block() + maybe(8, "NOACK") + streams(">");
-            case 16 -> "xack " + group + ids();
+            case 16 -> any("xack " + group + ids(), "xackdel " + group + policy() + countedIds());
             case 17 -> "xpending " + group + pendingRange();
             case 18 -> "xpending " + group;
             case 19, 20 -> "xclaim " + consumer + " " + idle() + ids() + claimOptions();
@@ -109,6 +109,14 @@ final class StreamCommandGenerator {
         return " " + id() + maybe(2, id()) + maybe(2, id());
     }
 
+    private String countedIds() {
+        return " IDS " + any("1 " + id(), "3 " + id() + " " + id() + " " + id());
+    }
+
+    private String policy() {
+        return maybe(2, any("KEEPREF", "DELREF", "ACKED", "ACKED"));
+    }
+
     private String bound(String end) {
         return any(end, end, id(), "(" + id());
     }
@@ -116,7 +124,8 @@ final class StreamCommandGenerator {
     private String trim() {
         String how = any("", "", "= ", "~ ", "~ ");
         return any("MAXLEN " + how + any("0", "3", "10", "30", "30", "-1"), "MINID " + how + id())
-                + maybe(how.startsWith("~") ? 2 : 20, "LIMIT " + any("0", "2", "20", "-1"));
+                + maybe(how.startsWith("~") ? 2 : 20, "LIMIT " + any("0", "2", "20", "-1"))
+                + policy();
     }
 
     private String count() {

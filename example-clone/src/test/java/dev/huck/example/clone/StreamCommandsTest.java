@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,19 @@ class StreamCommandsTest {
         assertEquals("$" + (now + 5) + "-0", ask("XADD s * f v"));
         ask("XSETID s " + (now + 100) + "-7");
         assertEquals("$" + (now + 100) + "-8", ask("XADD s * f v"));
+    }
+
+    @Test
+    void consumerIsSeenAtEveryAttemptAndActiveOnlyWhenItGetsEntries() {
+        ask("XADD s 1 f v");
+        ask("XGROUP CREATE s g 0");
+        ask("XREADGROUP GROUP g c STREAMS s >");
+        node.advanceClock(30);
+        ask("XREADGROUP GROUP g c STREAMS s >");
+        node.advanceClock(5);
+        node.send("RESTORE", "copy", 0, ((Result.Bulk) node.send("DUMP", "s")).bytes());
+        assertEquals("*1 *8 $name $c $pending :1 $idle :5 $inactive :35", ask("XINFO CONSUMERS s g"));
+        assertEquals(ask("XINFO CONSUMERS s g"), ask("XINFO CONSUMERS copy g"));
     }
 
     @Test

@@ -101,7 +101,7 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
         long end = command.count();
         long to;
         if (counted) {
-            to = first + number(command, first);
+            to = first + 1 + (Math.max(0, Math.min(number(command, first), end + 1)) - 1) * step;
             first++;
         } else if (last >= 0) {
             to = (long) first + last;

@@ -6,7 +6,6 @@ import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
-import dev.huck.example.clone.rdb.RdbType;
 import dev.huck.example.clone.store.HashValue;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
@@ -177,7 +176,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     @Override
     public void stream(RdbStream stream) throws IOException {
         send("restore", key, 0, DumpPayload.of(out -> {
-            out.writeByte(RdbType.STREAM);
+            out.writeByte(RdbStreamWriter.type(stream));
             RdbStreamWriter.write(stream, out);
         }));
     }

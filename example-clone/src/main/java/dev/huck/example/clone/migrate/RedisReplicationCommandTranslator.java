@@ -16,6 +16,8 @@ final class RedisReplicationCommandTranslator {
     private static final Set<String> CONDITIONS = Set.of("nx", "xx", "fnx", "fxx");
     /** The options of {@code XADD} and {@code XTRIM} that the translation removes. */
     private static final Set<String> DROPPED_STREAM_OPTIONS = Set.of("limit", "keepref", "idmp", "idmpauto");
+    /** The options of {@code XADD} and {@code XTRIM} that have no value. */
+    private static final Set<String> STREAM_FLAGS = Set.of("nomkstream", "keepref", "delref", "acked");
 
     private RedisReplicationCommandTranslator() {}
 
@@ -141,7 +143,7 @@ final class RedisReplicationCommandTranslator {
         } else if (command.is(at, "idmp")) {
             return 3;
         }
-        return command.is(at, "nomkstream") || command.is(at, "keepref") ? 1 : 0;
+        return isOneOf(STREAM_FLAGS, command, at) ? 1 : 0;
     }
 
     private static Command keyAndRest(String name, Command command, int from) {

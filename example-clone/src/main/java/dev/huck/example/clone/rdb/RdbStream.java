@@ -26,8 +26,15 @@ public record RdbStream(
     /** A consumer group, with the ID of the last entry that was delivered to the group. */
     public record RdbConsumerGroup(byte[] name, RdbStreamId last, long read, List<RdbConsumer> consumers) {}
 
-    /** A consumer, with the Unix time in milliseconds at which it was last seen. */
-    public record RdbConsumer(byte[] name, long seen, List<RdbPendingEntry> pending) {}
+    /** Whether a consumer has an active time that the encoding of Redis 7.0 would lose. */
+    public boolean hasActiveTimes() {
+        return groups.stream()
+                .flatMap(group -> group.consumers.stream())
+                .anyMatch(consumer -> consumer.active != consumer.seen);
+    }
+
+    /** A consumer, with the Unix times in milliseconds at which it was last seen, and last received entries. */
+    public record RdbConsumer(byte[] name, long seen, long active, List<RdbPendingEntry> pending) {}
 
     /** An unacknowledged stream entry, with its last delivery time and its delivery count. */
     public record RdbPendingEntry(RdbStreamId id, long delivered, long deliveries) {}

@@ -64,7 +64,7 @@ final class RdbStreamReader {
         return new RdbStream(entries, last, maxDeleted, added, groups);
     }
 
-    /** Skips the deduplication state of {@code XADD IDMP}, which no command of Redis 7.0 uses. */
+    /** Skips the deduplication state of {@code XADD IDMP}, which the clone lacks. */
     private void skipProducers() throws IOException {
         in.number(); // Skip the retention time.
         in.number(); // Skip the maximum number of remembered IDs.
@@ -158,9 +158,7 @@ final class RdbStreamReader {
 
     private RdbConsumer consumer(byte[] name, Map<RdbStreamId, RdbPendingEntry> unowned) throws IOException {
         long seen = in.littleEndian(Long.BYTES);
-        if (type >= RdbType.STREAM_OF_7_2) {
-            in.littleEndian(Long.BYTES); // Skip the consumer's last active time, which no command of Redis 7.0 shows.
-        }
+        long active = type >= RdbType.STREAM_OF_7_2 ? in.littleEndian(Long.BYTES) : seen;
         List<RdbPendingEntry> own = new ArrayList<>();
         for (long left = in.count(); left > 0; left--) {
             RdbPendingEntry pending = unowned.remove(rawId());
@@ -169,7 +167,7 @@ final class RdbStreamReader {
             }
             own.add(pending);
         }
-        return new RdbConsumer(name, seen, own);
+        return new RdbConsumer(name, seen, active, own);
     }
 
     private RdbStreamId id() throws IOException {

@@ -9,13 +9,18 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Writes a stream in the encoding {@link RdbType#STREAM}, which {@link RdbStreamReader} describes. */
+/** Writes a stream in the encoding that {@link RdbStreamReader} describes. */
 public final class RdbStreamWriter {
     // The size limits of a stream node, equal to the defaults of Redis.
     private static final int MAX_NODE_ENTRIES = 100;
     private static final int MAX_NODE_BYTES = 4_096;
 
     private RdbStreamWriter() {}
+
+    /** Returns the oldest type code that holds all data of a stream. */
+    public static int type(RdbStream stream) {
+        return stream.hasActiveTimes() ? RdbType.STREAM_OF_7_2 : RdbType.STREAM;
+    }
 
     /** Writes the part of a stream value that follows the type byte. */
     public static void write(RdbStream stream, RdbOutput out) {
@@ -32,7 +37,8 @@ public final class RdbStreamWriter {
         id(stream.maxDeleted(), out);
         out.number(stream.added());
         out.number(stream.groups().size());
-        stream.groups().forEach(group -> group(group, out));
+        boolean hasActiveTimes = stream.hasActiveTimes();
+        stream.groups().forEach(group -> group(group, hasActiveTimes, out));
     }
 
     private static List<List<RdbStreamEntry>> nodes(List<RdbStreamEntry> entries) {
@@ -89,7 +95,7 @@ public final class RdbStreamWriter {
         return areSame;
     }
 
-    private static void group(RdbConsumerGroup group, RdbOutput out) {
+    private static void group(RdbConsumerGroup group, boolean hasActiveTimes, RdbOutput out) {
         out.string(group.name());
         id(group.last(), out);
         out.number(group.read());
@@ -107,6 +113,9 @@ public final class RdbStreamWriter {
         for (RdbConsumer consumer : group.consumers()) {
             out.string(consumer.name());
             out.littleEndian(consumer.seen(), Long.BYTES);
+            if (hasActiveTimes) {
+                out.littleEndian(consumer.active(), Long.BYTES);
+            }
             out.number(consumer.pending().size());
             consumer.pending().forEach(pending -> rawId(pending.id(), out));
         }

@@ -7,8 +7,10 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -71,17 +73,32 @@ public final class CommandVersionGate {
     }
 
     /** Fails a command within a log entry if the entry's command version lacks the command or one of its options. */
-    public static void requireKnownSyntax(WriteContext context, Command command) {
+    private static void requireKnownSyntax(WriteContext context, Command command) {
         CommandException error = isBeforeRedis74(context) ? Redis74Syntax.earlierError(command) : null;
         if (error != null) {
             throw error;
         }
     }
 
+    /** Runs a command within a log entry, with the syntax and the error messages of the entry's command version. */
+    public static void run(CommandTable commands, WriteContext context, Command command, Reply reply)
+            throws IOException {
+        if (!isBeforeRedis74(context)) {
+            commands.run(context, command, reply);
+            return;
+        }
+        requireKnownSyntax(context, command);
+        try {
+            commands.run(context, Redis74Syntax.withNewOptionUnknown(command), reply);
+        } catch (CommandException e) {
+            throw Redis74Syntax.withEarlierMessage(e);
+        }
+    }
+
     /** Refuses a command that is about to be proposed, if a member is known to lack the command or one of its options. */
     public static void checkSyntaxBeforeProposal(Caller caller, Command command) {
         int inUse = caller.version();
-        if (inUse != 0 && inUse < REDIS_7_4_VERSION && Redis74Syntax.earlierError(command) != null) {
+        if (inUse != 0 && inUse < REDIS_7_4_VERSION && Redis74Syntax.isNew(command)) {
             throw inUse == REDIS_7_0_VERSION ? noScriptEngineError() : oldMembersError();
         }
     }
@@ -93,7 +110,7 @@ public final class CommandVersionGate {
             commands.dispatch(applier, command);
             return;
         }
-        if (applier.caller() != Caller.NONE || Redis74Syntax.earlierError(command) == null) {
+        if (applier.caller() != Caller.NONE || !Redis74Syntax.isNew(command)) {
             spec.accept(command);
         }
         rejectIfOldMembers(applier.caller());
@@ -102,8 +119,7 @@ public final class CommandVersionGate {
             if (!isUpgraded(context)) {
                 throw same.name().equals("set") ? CommandException.syntax() : CommandException.unknown(same);
             }
-            requireKnownSyntax(context, same);
-            commands.run(context, same, reply);
+            run(commands, context, same, reply);
         };
         if (spec.flags().contains("blocking")) {
             applier.writeOrWait(handler, command);

@@ -129,7 +129,7 @@ public final class Database {
         CommandSpec spec = table.spec(command);
         isInNestedRead = spec != null && spec.flags().contains("readonly");
         try {
-            table.run(context, command, reply);
+            CommandVersionGate.run(table, context, command, reply);
         } finally {
             isInNestedRead = false;
         }

@@ -2,6 +2,8 @@ package dev.huck.example.clone.store;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,94 @@ public final class Redis74Syntax {
             "xackdel",
             "xdelex");
 
+    /** Error messages whose wording has changed, each with its earlier wording. */
+    private static final Map<String, String> EARLIER_MESSAGES = Map.of(
+            "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.",
+            "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
+            "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified.",
+            "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
+            "ERR timeout is out of range",
+            "ERR timeout is negative");
+
+    private static final Set<String> NEW_IN_SCRIPTS =
+            Set.of("blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin");
+    private static final Set<String> SET_COMPARISONS = Set.of("ifeq", "ifne", "ifdeq", "ifdne");
+    private static final Set<String> SET_OPTIONS_WITH_VALUE = Set.of("ex", "px", "exat", "pxat");
+    private static final Set<String> STREAM_REFERENCE_OPTIONS = Set.of("keepref", "delref", "acked");
+
     private Redis74Syntax() {}
+
+    /** Whether the command, or one of its options, needs the new command version. */
+    public static boolean isNew(Command command) {
+        return earlierError(command) != null || newOptionIndex(command) >= 0;
+    }
+
+    /** Whether the earlier command versions refuse this blocking command in a script. */
+    public static boolean isNewInScripts(Command command) {
+        return NEW_IN_SCRIPTS.contains(command.name());
+    }
+
+    /** Returns an error in the wording of the earlier command versions. */
+    public static CommandException withEarlierMessage(CommandException error) {
+        String earlier = EARLIER_MESSAGES.get(String.valueOf(error.getMessage()));
+        return earlier == null ? error : new CommandException(earlier);
+    }
+
+    /**
+     * Replaces a new option by a word that no version knows. The command then fails as in the earlier command versions,
+     * also if an argument before that option is invalid.
+     */
+    static Command withNewOptionUnknown(Command command) {
+        int option = newOptionIndex(command);
+        if (option < 0) {
+            return command;
+        }
+        Object[] words = new Object[command.count()];
+        Arrays.setAll(words, at -> at == option ? "?" : command.bytes(at));
+        return Command.of(command.typedName(), words);
+    }
+
+    /** Returns the index of the first new option of {@code SET}, {@code XADD} or {@code XTRIM}, or -1. */
+    private static int newOptionIndex(Command command) {
+        return switch (command.name()) {
+            case "set" -> comparisonIndex(command);
+            case "xadd", "xtrim" -> referenceOptionIndex(command);
+            default -> -1;
+        };
+    }
+
+    private static int comparisonIndex(Command set) {
+        int at = 2;
+        while (at < set.count() && !isOneOf(SET_COMPARISONS, set, at)) {
+            at += isOneOf(SET_OPTIONS_WITH_VALUE, set, at) ? 2 : 1;
+        }
+        return at < set.count() ? at : -1;
+    }
+
+    private static int referenceOptionIndex(Command command) {
+        int at = 1;
+        while (at < command.count() && !isOneOf(STREAM_REFERENCE_OPTIONS, command, at)) {
+            if (command.is(at, "maxlen") || command.is(at, "minid")) {
+                at += at + 2 < command.count() && (command.is(at + 1, "~") || command.is(at + 1, "=")) ? 3 : 2;
+            } else if (command.is(at, "limit")) {
+                at += 2;
+            } else if (command.is(at, "nomkstream")) {
+                at++;
+            } else {
+                return -1; // The options end at the entry ID.
+            }
+        }
+        return at < command.count() ? at : -1;
+    }
+
+    private static boolean isOneOf(Set<String> options, Command command, int at) {
+        for (String option : options) {
+            if (command.is(at, option)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** Whether the earlier command versions do not know the command's name. */
     public static boolean isNewCommand(Command command) {

@@ -31,7 +31,8 @@ class RedisReplicationCommandTranslatorTest {
                 "xdelex s IDS 1 1-1 KEEPREF               | xdel s 1-1",
                 "xidmprecord s p i 1-1                    | ''",
                 "xcfgset s IDMP-DURATION 5                | ''",
-                // These commands have no equivalent and stay unchanged, so that the copy stops with an error.
+                "xadd s ACKED MAXLEN = 2 LIMIT 9 1-1 f v  | xadd s ACKED MAXLEN = 2 1-1 f v",
+                "xtrim s DELREF MINID = 7 LIMIT 9         | xtrim s DELREF MINID = 7",
                 "xdelex s DELREF IDS 1 1-1                | xdelex s DELREF IDS 1 1-1"
             })
     void translatedCommandHasTheSameEffectAsTheOriginal(String sent, String expected) {

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.command.blocking;
 
 import dev.huck.example.clone.command.support.LongDouble;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
@@ -8,6 +9,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.WriteContext;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a key from which a blocking command can pop, or blocks the command until such a key exists. */
@@ -32,6 +34,9 @@ public final class BlockingPops {
         } catch (CommandException e) {
             throw new CommandException("ERR timeout is not a float or out of range");
         }
+        if (millis < 0 && command.bytes(at)[0] != '-') {
+            throw new CommandException("ERR timeout is out of range");
+        }
         if (millis < 0) {
             throw new CommandException("ERR timeout is negative");
         }
@@ -47,6 +52,19 @@ public final class BlockingPops {
      */
     public byte @Nullable [] findReadyKey(
             WriteContext context, Command command, int from, int to, StoredValue.DataType kind) {
+        if (context.hasWaited() && !CommandVersionGate.isBeforeRedis74(context)) {
+            // A woken command runs like a new one, but only if one of its keys has the right type.
+            boolean isReady = IntStream.range(from, to)
+                    .mapToObj(i -> database.peek(context, command.bytes(i)))
+                    .anyMatch(value -> value != null && value.kind() == kind);
+            return isReady ? findKey(context, command, from, to, kind, false) : null;
+        }
+        return findKey(context, command, from, to, kind, context.hasWaited());
+    }
+
+    /** Finds the first key that has elements, or, as Redis 7.0 does after a wakeup, the key that became ready first. */
+    private byte @Nullable [] findKey(
+            WriteContext context, Command command, int from, int to, StoredValue.DataType kind, boolean inReadyOrder) {
         byte[] found = null;
         for (int i = from; i < to; i++) {
             byte[] key = command.bytes(i);
@@ -55,13 +73,13 @@ public final class BlockingPops {
                 continue;
             }
             if (value.kind() == kind) {
-                if (!context.hasWaited()) {
+                if (!inReadyOrder) {
                     return key;
                 }
                 found = found == null || readyKeys.readyOrder(context, key) < readyKeys.readyOrder(context, found)
                         ? key
                         : found;
-            } else if (!context.hasWaited()) {
+            } else if (!inReadyOrder) {
                 throw StoredValue.wrongType();
             }
             // Otherwise a value of another type appeared while the command was blocked, and the command ignores that

@@ -61,10 +61,12 @@ public final class DumpRestoreCommands {
         // The output buffer doubles as it grows, and is copied at the end.
         database.memoryGuard().checkTemporary(3 * database.estimatedBytes(value));
         try {
-            reply.bulk(DumpPayload.of(value.firstFieldDeadline() != ExpiryIndex.NONE, out -> {
-                out.writeByte(RdbValueWriter.type(value));
-                RdbValueWriter.write(value, database.elements().entries(), out);
-            }));
+            reply.bulk(DumpPayload.of(
+                    value.firstFieldDeadline() != ExpiryIndex.NONE,
+                    out -> RdbValueWriter.write(value, database.elements().entries(), type -> {
+                        out.writeByte(type);
+                        return out;
+                    })));
         } catch (UncheckedIOException e) {
             throw new CommandException("ERR the dump of a value may take 512 MB at most; redis-cli --rdb has no limit");
         }

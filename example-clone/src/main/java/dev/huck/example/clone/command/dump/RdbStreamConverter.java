@@ -22,15 +22,20 @@ import java.util.List;
 final class RdbStreamConverter {
     private RdbStreamConverter() {}
 
-    /** Creates a stream from RDB data, and returns the content to store at its key. */
-    static byte[] store(RdbStream data, CollectionElementStore elements) {
+    /**
+     * Creates a stream from RDB data, and returns the content to store at its key.
+     *
+     * @param keepsActiveTimes false under the command versions in which a consumer has only one time
+     */
+    static byte[] store(RdbStream data, CollectionElementStore elements, boolean keepsActiveTimes) {
         StreamValue stream = StreamValue.create(elements);
         data.entries().forEach(entry -> stream.append(new StreamEntry(id(entry.id()), entry.words())));
         stream.setHistory(id(data.last()), data.added(), id(data.maxDeleted()));
         for (RdbConsumerGroup each : data.groups()) {
             ConsumerGroup group = stream.createGroup(each.name(), id(each.last()), each.read());
             for (RdbConsumer consumer : each.consumers()) {
-                group.putConsumer(consumer.name(), consumer.seen());
+                long active = keepsActiveTimes ? consumer.active() : consumer.seen();
+                group.putConsumer(new ConsumerGroup.GroupConsumer(consumer.name(), consumer.seen(), active));
                 for (RdbPendingEntry pending : consumer.pending()) {
                     group.putPending(new ConsumerGroup.PendingEntry(
                             id(pending.id()), consumer.name(), pending.delivered(), pending.deliveries()));
@@ -67,7 +72,7 @@ final class RdbStreamConverter {
             List<RdbPendingEntry> own = group.pending(consumer.name(), StreamId.MIN, Long.MAX_VALUE).stream()
                     .map(pending -> new RdbPendingEntry(id(pending.id()), pending.delivered(), pending.deliveries()))
                     .toList();
-            consumers.add(new RdbConsumer(consumer.name(), consumer.seen(), own));
+            consumers.add(new RdbConsumer(consumer.name(), consumer.seen(), consumer.active(), own));
         }
         return new RdbConsumerGroup(group.name(), id(group.lastDelivered()), group.entriesRead(), consumers);
     }

@@ -5,7 +5,6 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.rdb.RdbFile;
-import dev.huck.example.clone.rdb.RdbOutput;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.StoredValue;
@@ -189,8 +188,7 @@ public final class RdbSyncCommand {
                     byte[] own = Arrays.copyOfRange(stored, offset, offset + length);
                     StoredValue value = marked ? StoredValue.decode(own) : StoredValue.plain(own);
                     long deadline = value.deadline() == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : value.deadline();
-                    RdbOutput out = file.key(number, key, deadline, RdbValueWriter.type(value));
-                    RdbValueWriter.write(value, contents.elements(), out);
+                    RdbValueWriter.write(value, contents.elements(), type -> file.key(number, key, deadline, type));
                     return true;
                 }));
         file.finish();

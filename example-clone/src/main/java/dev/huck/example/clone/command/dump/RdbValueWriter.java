@@ -4,6 +4,7 @@ import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.rdb.RdbOutput;
+import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
 import dev.huck.example.clone.store.CollectionElementStore;
@@ -14,39 +15,38 @@ import dev.huck.example.clone.store.ListHeader;
 import dev.huck.example.clone.store.PackedFields;
 import dev.huck.example.clone.store.StoredValue;
 import java.util.Arrays;
+import java.util.function.IntFunction;
 
 /** Writes values in the RDB format, element by element. Redis packs small collections itself when it loads them. */
 final class RdbValueWriter {
     private RdbValueWriter() {}
 
-    static int type(StoredValue value) {
-        return switch (value.kind()) {
-            case STRING -> RdbType.STRING;
-            case LIST -> RdbType.LIST;
-            case HASH -> value.firstFieldDeadline() == ExpiryIndex.NONE ? RdbType.HASH : RdbType.EXPIRING_HASH;
-            case SET -> RdbType.SET;
-            case ZSET -> RdbType.ZSET;
-            case STREAM -> RdbType.STREAM;
-        };
-    }
-
     /**
-     * Writes the part of an RDB value that follows the type byte.
+     * Writes an RDB value.
      *
      * @param elements the live or captured entries of all collections
+     * @param header writes the given type code, with anything else that precedes the value, and returns the output
      */
-    static void write(StoredValue value, ReadableBTree elements, RdbOutput out) {
+    static void write(StoredValue value, ReadableBTree elements, IntFunction<RdbOutput> header) {
         switch (value.kind()) {
-            case STRING -> out.string(value.content());
+            case STRING -> header.apply(RdbType.STRING).string(value.content());
             case LIST -> {
+                RdbOutput out = header.apply(RdbType.LIST);
                 long size = ListHeader.of(value.content()).size();
                 out.number(size);
                 CollectionElementStore.visit(
                         elements, value.collection(), ListChunk.elementVisitor(0, size, out::string));
             }
-            case HASH -> hash(value, elements, out);
-            case SET, ZSET -> fields(value, elements, out);
-            case STREAM -> RdbStreamWriter.write(RdbStreamConverter.load(value, elements), out);
+            case HASH -> {
+                boolean expires = value.firstFieldDeadline() != ExpiryIndex.NONE;
+                hash(value, elements, header.apply(expires ? RdbType.EXPIRING_HASH : RdbType.HASH));
+            }
+            case SET -> fields(value, elements, header.apply(RdbType.SET));
+            case ZSET -> fields(value, elements, header.apply(RdbType.ZSET));
+            case STREAM -> {
+                RdbStream stream = RdbStreamConverter.load(value, elements);
+                RdbStreamWriter.write(stream, header.apply(RdbStreamWriter.type(stream)));
+            }
         }
     }
 

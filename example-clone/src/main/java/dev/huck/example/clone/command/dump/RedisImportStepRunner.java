@@ -2,8 +2,10 @@ package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -44,7 +46,7 @@ final class RedisImportStepRunner {
      */
     @Nullable
     String run(WriteContext context, byte[] encoded, CommandTable commands) throws IOException {
-        List<Command> parts = decode(encoded, commands);
+        List<Command> parts = decode(context, encoded, commands);
         WriteContext nonExpiring = new NonExpiringContext(context);
         int selected = database.selected();
         boolean inTransaction = readyKeys.inTransaction();
@@ -68,7 +70,7 @@ final class RedisImportStepRunner {
     private static @Nullable String run(WriteContext context, Command part, CommandTable table) throws IOException {
         DiscardingReply reply = new DiscardingReply();
         try {
-            table.run(context, part, reply);
+            CommandVersionGate.run(table, context, part, reply);
             return reply.error();
         } catch (CommandException e) {
             return String.valueOf(e.getMessage());
@@ -79,7 +81,7 @@ final class RedisImportStepRunner {
         return common.contains(part.name()) ? common : commands;
     }
 
-    private List<Command> decode(byte[] encoded, CommandTable commands) {
+    private List<Command> decode(WriteContext context, byte[] encoded, CommandTable commands) {
         List<Command> parts = new ArrayList<>();
         for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
             Command part;
@@ -89,7 +91,11 @@ final class RedisImportStepRunner {
                 throw new CommandException("ERR the step is damaged: " + e.getMessage());
             }
             CommandSpec spec = tableOf(part, commands).spec(part);
-            if (spec == null || spec.flags().contains("admin") || spec.flags().contains("internal")) {
+            boolean isTooNew = CommandVersionGate.isBeforeRedis74(context) && Redis74Syntax.isNewCommand(part);
+            if (spec == null
+                    || isTooNew
+                    || spec.flags().contains("admin")
+                    || spec.flags().contains("internal")) {
                 throw new CommandException(
                         "ERR the source has sent '" + printable(part.name()) + "', which Huck lacks");
             }

@@ -22,10 +22,10 @@ final class RestoredValueBuilder implements RdbValueSink {
     private static final byte[] NOTHING = {};
 
     private final CollectionElementStore elements;
+    private final boolean isBeforeRedis74;
     private final CollectionFieldMap fields;
     private final SortedSetValue members;
     private final HashValue hash;
-    private final boolean acceptsExpiringFields;
     private @Nullable ListValue list;
     private StoredValue.@Nullable DataType kind;
     /** The content of the value, if it is a string or a stream. */
@@ -33,7 +33,7 @@ final class RestoredValueBuilder implements RdbValueSink {
 
     RestoredValueBuilder(WriteContext context, CollectionElementStore elements) {
         hash = new HashValue(context, elements, null);
-        acceptsExpiringFields = !CommandVersionGate.isBeforeRedis74(context);
+        isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
         this.elements = elements;
         fields = CollectionFieldMap.create(elements);
         members = new SortedSetValue(elements, fields);
@@ -76,7 +76,7 @@ final class RestoredValueBuilder implements RdbValueSink {
 
     @Override
     public boolean acceptsExpiringFields() {
-        return acceptsExpiringFields;
+        return !isBeforeRedis74;
     }
 
     @Override
@@ -99,7 +99,7 @@ final class RestoredValueBuilder implements RdbValueSink {
     @Override
     public void stream(RdbStream stream) {
         kind = StoredValue.DataType.STREAM;
-        content = RdbStreamConverter.store(stream, elements);
+        content = RdbStreamConverter.store(stream, elements, !isBeforeRedis74);
     }
 
     StoredValue value() throws RdbException {

@@ -79,7 +79,7 @@ public final class GeoCommands {
     }
 
     private void geopos(ReadContext context, Command command, Reply reply) {
-        writeEach(context, command, reply, point -> point.write(reply), reply::nilArray);
+        writeEach(context, command, reply, point -> point.write(context, reply), reply::nilArray);
     }
 
     private void geohash(ReadContext context, Command command, Reply reply) {

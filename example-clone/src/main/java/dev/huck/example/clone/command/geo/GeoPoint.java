@@ -2,8 +2,10 @@ package dev.huck.example.clone.command.geo;
 
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.command.zset.SortedSetValue;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -96,13 +98,16 @@ record GeoPoint(double longitude, double latitude) {
         return EARTH_RADIUS * Math.abs(other.latitude * RADIANS_PER_DEGREE - latitude * RADIANS_PER_DEGREE);
     }
 
-    void write(Reply reply) {
+    void write(ReadContext context, Reply reply) {
         reply.array(2);
-        reply.decimal(degrees(longitude));
-        reply.decimal(degrees(latitude));
+        reply.decimal(degrees(context, longitude));
+        reply.decimal(degrees(context, latitude));
     }
 
-    private static String degrees(double number) {
+    private static String degrees(ReadContext context, double number) {
+        if (!CommandVersionGate.isBeforeRedis74(context)) {
+            return ScoreCodec.text(context, number);
+        }
         return new BigDecimal(number)
                 .setScale(17, RoundingMode.HALF_EVEN)
                 .stripTrailingZeros()

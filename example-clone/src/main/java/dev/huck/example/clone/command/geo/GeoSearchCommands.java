@@ -80,7 +80,7 @@ public final class GeoSearchCommands {
     private void read(ReadContext context, Command command, Reply reply) {
         SortedSetValue members = SortedSetCommands.find(database, context, command.bytes(0));
         GeoSearchOptions query = new GeoSearchOptions(command, members);
-        write(reply, query, find(query, members));
+        write(context, reply, query, find(query, members));
     }
 
     private void write(WriteContext context, Command command, Reply reply) {
@@ -89,7 +89,7 @@ public final class GeoSearchCommands {
         GeoSearchOptions query = new GeoSearchOptions(command, members);
         List<GeoMatch> found = find(query, members);
         if (query.destination < 0) {
-            write(reply, query, found);
+            write(context, reply, query, found);
             return;
         }
         List<ScoredMember> stored = found.stream()
@@ -129,7 +129,7 @@ public final class GeoSearchCommands {
         return members.rank(ScoreCodec.encode((double) score));
     }
 
-    private static void write(Reply reply, GeoSearchOptions query, List<GeoMatch> found) {
+    private static void write(ReadContext context, Reply reply, GeoSearchOptions query, List<GeoMatch> found) {
         reply.array(found.size());
         for (GeoMatch each : found) {
             if (query.countDetails() > 0) {
@@ -143,7 +143,7 @@ public final class GeoSearchCommands {
                 reply.integer((long) each.member.score());
             }
             if (query.withPoint) {
-                each.point.write(reply);
+                each.point.write(context, reply);
             }
         }
     }

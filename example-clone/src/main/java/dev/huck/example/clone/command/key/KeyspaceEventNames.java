@@ -25,6 +25,9 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
             Map.entry("getset", "set"),
             Map.entry("mset", "set"),
             Map.entry("msetnx", "set"),
+            Map.entry("msetex", "set"),
+            Map.entry("xdelex", "xdel"),
+            Map.entry("xackdel", "xdel"),
             Map.entry("bitop", "set"),
             Map.entry("incr", "incrby"),
             Map.entry("decr", "incrby"),
@@ -142,8 +145,9 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
     }
 
     private boolean keepsDeadline() {
-        for (int i = 2; i < command.count(); i++) {
-            if (command.is(i, "keepttl")) {
+        int firstOption = command.name().equals("msetex") ? 1 + 2 * (int) command.integer(0) : 2;
+        for (int i = firstOption; i < command.count(); i++) {
+            if (command.is(i, "keepttl") && !(i > 2 && (command.is(i - 1, "ifeq") || command.is(i - 1, "ifne")))) {
                 return true;
             }
         }

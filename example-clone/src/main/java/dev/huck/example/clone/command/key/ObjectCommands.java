@@ -4,9 +4,12 @@ import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.store.CollectionFieldMap;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.IndexRange;
 import dev.huck.example.clone.store.KeyAccessStats;
+import dev.huck.example.clone.store.ListValue;
 import dev.huck.example.clone.store.PackedFields;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
@@ -24,6 +27,7 @@ import dev.huck.raft.api.Reply;
 public final class ObjectCommands {
     /** The maximum length of a string for which Redis uses the {@code embstr} encoding. */
     private static final int MAX_EMBSTR_BYTES = 44;
+    private static final int MAX_LIST_LISTPACK_BYTES = 8_192;
 
     private static final String POLICY_SWITCH_NOTE =
             " Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.";
@@ -40,7 +44,7 @@ public final class ObjectCommands {
                 table,
                 "encoding",
                 "Returns what kind of value this is to Redis.",
-                (context, key, value, reply) -> reply.text(encoding(value)));
+                (context, key, value, reply) -> reply.text(encoding(context, value)));
         add(table, "freq", "Returns how often a key is used, under an LFU policy.", this::frequency);
         add(
                 table,
@@ -91,13 +95,17 @@ public final class ObjectCommands {
         reply.integer(use == null ? 0 : Math.max(0, ExpiryIndex.now(context) - use.millis()) / 1000);
     }
 
-    private String encoding(StoredValue value) {
+    private String encoding(ReadContext context, StoredValue value) {
+        boolean packsListsAndSets = !CommandVersionGate.isBeforeRedis74(context);
         byte[] content = value.content();
         return switch (value.kind()) {
             case STRING -> encoding(content);
-            case LIST -> "quicklist";
+            case LIST -> packsListsAndSets && fitsListpack(database.list(value)) ? "listpack" : "quicklist";
             case HASH -> hashEncoding(value);
-            case SET -> fitsIntset(value) ? "intset" : "hashtable";
+            case SET ->
+                fitsIntset(value)
+                        ? "intset"
+                        : packsListsAndSets && fitsListpack(value, 128) ? "listpack" : "hashtable";
             case ZSET -> fitsListpack(value, 128) ? "listpack" : "skiplist";
             case STREAM -> "stream";
         };
@@ -133,6 +141,15 @@ public final class ObjectCommands {
                 maxFields,
                 (field, marked, bytes, offset, length) ->
                         field.length <= PackedFields.MAX_FIELD_BYTES && length <= PackedFields.MAX_FIELD_BYTES);
+    }
+
+    /** Whether a list fits into one listpack, in which each element has at least two bytes of overhead. */
+    private static boolean fitsListpack(ListValue list) {
+        long[] bytes = {2 * list.size()};
+        if (bytes[0] <= MAX_LIST_LISTPACK_BYTES) {
+            list.visit(new IndexRange(0, list.size()), element -> bytes[0] += element.length);
+        }
+        return bytes[0] <= MAX_LIST_LISTPACK_BYTES;
     }
 
     private boolean fitsIntset(StoredValue value) {

@@ -117,7 +117,7 @@ public final class ScanCommands {
                     page.add(Arrays.copyOfRange(bytes, offset, offset + length));
                 } else if (kind == StoredValue.DataType.ZSET) {
                     double score = ScoreCodec.decode(bytes, offset);
-                    String text = isPacked ? ScoreCodec.packedText(score) : ScoreCodec.text(score);
+                    String text = isPacked ? ScoreCodec.packedText(context, score) : ScoreCodec.text(context, score);
                     page.add(text.getBytes(StandardCharsets.US_ASCII));
                 }
             }

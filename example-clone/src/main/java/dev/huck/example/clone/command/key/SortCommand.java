@@ -9,6 +9,7 @@ import dev.huck.example.clone.command.zset.SortedSetCommands;
 import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.IndexRange;
@@ -203,7 +204,7 @@ public final class SortCommand {
         for (byte[] element : elements) {
             byte[] by = options.by == null ? element : options.by.find(database, context, element);
             allocations.add(by == null || options.by == null ? 0 : by.length);
-            items.add(new SortItem(element, by, options.isText || by == null ? 0 : number(by)));
+            items.add(new SortItem(element, by, options.isText || by == null ? 0 : number(context, by)));
         }
         Comparator<SortItem> order = options.isText ? SortItem.BY_TEXT : SortItem.BY_NUMBER;
         items.sort(options.descends ? order.reversed() : order);
@@ -233,14 +234,16 @@ public final class SortCommand {
     }
 
     /**
-     * Parses a number as C's {@code strtod} does: leading spaces are skipped, a zero byte ends the number, and an empty
-     * string is 0.
+     * Parses a sort key. In Redis 7.0, leading spaces are skipped, a zero byte ends the number, and an empty string is
+     * 0.
      */
-    private static double number(byte[] bytes) {
+    private static double number(ReadContext context, byte[] bytes) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         int end = text.indexOf(0);
         String number = end < 0 ? text : text.substring(0, end);
-        double value = number.isEmpty() ? 0 : LongDouble.toDouble(number.stripLeading(), true);
+        double value = !CommandVersionGate.isBeforeRedis74(context)
+                ? LongDouble.toDouble(text, true)
+                : number.isEmpty() ? 0 : LongDouble.toDouble(number.stripLeading(), true);
         if (Double.isNaN(value)) {
             throw new CommandException("ERR One or more scores can't be converted into double");
         }

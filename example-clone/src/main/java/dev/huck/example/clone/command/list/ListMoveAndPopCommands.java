@@ -121,7 +121,7 @@ public final class ListMoveAndPopCommands {
                 arity(5),
                 (context, command, reply) -> moveOrBlock(context, command, reply, MoveDirection.of(command)),
                 spec -> spec.keys(source, destination)
-                        .flags("denyoom", "noscript")
+                        .flags("denyoom")
                         .check(command -> {
                             MoveDirection.of(command);
                             timeout(command);
@@ -132,7 +132,7 @@ public final class ListMoveAndPopCommands {
                 arity(3),
                 (context, command, reply) -> moveOrBlock(context, command, reply, new MoveDirection(false, true)),
                 spec -> spec.keys(source, destination)
-                        .flags("denyoom", "noscript")
+                        .flags("denyoom")
                         .check(ListMoveAndPopCommands::timeout)
                         .help(
                                 "Does the same as RPOPLPUSH, or waits for an element.",
@@ -153,7 +153,6 @@ public final class ListMoveAndPopCommands {
                 atLeast(2),
                 (context, command, reply) -> popOrBlock(context, command, reply, atLeft),
                 spec -> spec.keys(KeySpec.range(1, -2, 1).access("RW", "access", "delete"))
-                        .flags("noscript")
                         .check(ListMoveAndPopCommands::timeout)
                         .help(help, "key ...", "timeout"));
     }

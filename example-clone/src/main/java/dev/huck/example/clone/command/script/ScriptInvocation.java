@@ -155,16 +155,19 @@ final class ScriptInvocation implements ScriptEngine.Run {
         if (!spec.arity().accepts(command.count()) || (isBeforeRedis74 && Redis74Syntax.hasNewArity(command))) {
             throw new CommandException("ERR Wrong number of args calling Redis command from script");
         }
-        if (spec.flags().contains("noscript") || spec.flags().contains("internal")) {
+        if (spec.flags().contains("noscript")
+                || spec.flags().contains("internal")
+                || (isBeforeRedis74 && Redis74Syntax.isNewInScripts(command))) {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
         user.check(context, command);
         if (isReadOnly && spec.flags().contains("write")) {
             throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
         }
-        StreamReadOptions.checkInScript(command);
+        if (isBeforeRedis74) {
+            StreamReadOptions.checkInScript(command);
+        }
         checkMemory(spec, command);
-        CommandVersionGate.requireKnownSyntax(context, command);
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);
     }

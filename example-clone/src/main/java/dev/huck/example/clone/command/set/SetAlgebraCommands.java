@@ -56,14 +56,13 @@ public final class SetAlgebraCommands {
                     IntegerSets.inReplyOrder(context, members).forEach(reply::bulk);
                 },
                 spec -> spec.keys(1, -1, 1).help("Returns " + what + ".", "key ..."));
-        String access = name.equals("sinter") ? "RW" : "OW"; // The access flags match those that Redis reports.
         table.write(
                 name + "store",
                 atLeast(2),
                 (context, command, reply) ->
                         store(context, command, reply, operation.apply(sets(context, command, 1, command.count()))),
                 spec -> spec.keys(
-                                KeySpec.at(1).access(access, "update"),
+                                KeySpec.at(1).access("OW", "update"),
                                 KeySpec.range(2, -1, 1).access("RO", "access"))
                         .flags("denyoom")
                         .help("Stores " + what + ", and returns how many.", "destination", "key ..."));

@@ -38,8 +38,8 @@ final class BlockingStreamReads {
     }
 
     /**
-     * Returns the streams of a woken command in the order in which they became ready. As in Redis, the command is
-     * served from only the first stream that got an entry.
+     * Returns the streams of a woken command in the order in which they became ready. As in Redis 7.0, the command
+     * is served from only the first stream that got an entry.
      */
     List<Integer> streamsInReadyOrder(WriteContext context, StreamReadOptions options) {
         return IntStream.range(0, options.size())

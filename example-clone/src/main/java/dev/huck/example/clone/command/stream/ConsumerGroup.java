@@ -19,9 +19,24 @@ public final class ConsumerGroup {
 
     private static final byte[] NOTHING = {};
 
-    /** A consumer, with the time at which it last read or claimed entries. */
+    /** The active time of a consumer that has never received an entry. */
+    static final long NEVER = -1;
+
+    /** A consumer, with the times at which it last tried to read or claim entries, and last received entries. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
-    record GroupConsumer(byte[] name, long seen) {}
+    record GroupConsumer(byte[] name, long seen, long active) {
+        /** The active time is stored only if it differs, so the data of earlier command versions keeps its form. */
+        private byte[] encode() {
+            ByteBuffer out = ByteBuffer.allocate(seen == active ? Long.BYTES : 2 * Long.BYTES);
+            out.putLong(seen);
+            return (out.hasRemaining() ? out.putLong(active) : out).array();
+        }
+
+        private static GroupConsumer decode(byte[] name, ByteBuffer in) {
+            long seen = in.getLong();
+            return new GroupConsumer(name, seen, in.hasRemaining() ? in.getLong() : seen);
+        }
+    }
 
     /** A delivered but unacknowledged entry, with its consumer, last delivery time and delivery count. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -120,9 +135,15 @@ public final class ConsumerGroup {
         return consumers.get(consumer) != null;
     }
 
-    /** Adds a consumer, or updates the time at which the consumer was last seen. */
-    public void putConsumer(byte[] consumer, long seen) {
-        consumers.put(consumer, ByteBuffer.allocate(Long.BYTES).putLong(seen).array());
+    @Nullable
+    GroupConsumer consumer(byte[] consumer) {
+        byte[] stored = consumers.get(consumer);
+        return stored == null ? null : GroupConsumer.decode(consumer, ByteBuffer.wrap(stored));
+    }
+
+    /** Adds a consumer, or updates its times. */
+    public void putConsumer(GroupConsumer consumer) {
+        consumers.put(consumer.name, consumer.encode());
     }
 
     /** Removes a consumer with its pending entries. */
@@ -143,8 +164,8 @@ public final class ConsumerGroup {
         List<GroupConsumer> found = new ArrayList<>();
         consumers.visit(
                 NOTHING,
-                (consumer, marked, bytes, offset, length) -> found.add(
-                        new GroupConsumer(consumer, ByteBuffer.wrap(bytes).getLong(offset))));
+                (consumer, marked, bytes, offset, length) ->
+                        found.add(GroupConsumer.decode(consumer, ByteBuffer.wrap(bytes, offset, length))));
         return found;
     }
 

@@ -1,5 +1,7 @@
 package dev.huck.example.clone.command.stream;
 
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.raft.api.ReadContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,15 +11,19 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerGroupLag {
     private final StreamValue stream;
     private final StreamId first;
+    /** Redis 7.0 miscounts after trimming, and earlier log entries must be applied as they were. */
+    private final boolean isBeforeRedis74;
 
-    ConsumerGroupLag(StreamValue stream) {
+    ConsumerGroupLag(ReadContext context, StreamValue stream) {
+        isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
         this.stream = stream;
         first = stream.firstId();
     }
 
-    /** Returns the value of {@link ConsumerGroup#entriesRead} after the given entry has been delivered. */
-    long entriesReadAfter(long read, StreamId delivered) {
-        if (read != ConsumerGroup.UNKNOWN && !hasGapFrom(delivered)) {
+    /** Returns the value of {@link ConsumerGroup#entriesRead} after the delivery of one more entry. */
+    long entriesReadAfter(long read, StreamId previous, StreamId delivered) {
+        boolean isNext = isBeforeRedis74 ? !hasGapFrom(delivered) : !first.isAfter(previous) && !hasGapFrom(previous);
+        if (read != ConsumerGroup.UNKNOWN && isNext) {
             return read + 1;
         }
         return stream.added() == 0 ? read : addedThrough(delivered);
@@ -28,6 +34,9 @@ final class ConsumerGroupLag {
     Long lag(ConsumerGroup group) {
         if (stream.added() == 0) {
             return 0L;
+        }
+        if (!isBeforeRedis74 && (stream.length() == 0 || (first.isAfter(group.lastDelivered()) && !hasGap()))) {
+            return stream.length();
         }
         boolean isCounted = group.entriesRead() != ConsumerGroup.UNKNOWN && !hasGapFrom(group.lastDelivered());
         long read = isCounted ? group.entriesRead() : addedThrough(group.lastDelivered());
@@ -40,12 +49,16 @@ final class ConsumerGroupLag {
     }
 
     private boolean hasGapFrom(StreamId id) {
-        return hasGap() && !id.isAfter(stream.lastDeleted());
+        boolean hasDeleted = isBeforeRedis74 ? hasGap() : stream.lastDeleted().isAfter(StreamId.MIN);
+        return hasDeleted && !id.isAfter(stream.lastDeleted());
     }
 
     /** Returns the number of entries ever added up to an ID. The number is known only at either end of the stream. */
     private long addedThrough(StreamId id) {
         if (id.isAfter(stream.lastId())) {
+            return ConsumerGroup.UNKNOWN;
+        }
+        if (!isBeforeRedis74 && stream.length() > 0 && id.isAfter(StreamId.MIN) && stream.lastDeleted().isAfter(id)) {
             return ConsumerGroup.UNKNOWN;
         }
         if (stream.length() == 0 || id.equals(stream.lastId())) {

@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -60,6 +61,7 @@ public final class StreamClaimCommands {
         if (options.lastId.isAfter(group.lastDelivered())) {
             group.moveTo(options.lastId, group.entriesRead());
         }
+        claim.markSeen();
         for (StreamId id : options.ids) {
             if (claim.allocations.isFull()) {
                 break;
@@ -77,6 +79,7 @@ public final class StreamClaimCommands {
     private void xautoclaim(WriteContext context, Command command, Reply reply) {
         StreamClaimOptions options = StreamClaimOptions.ofAutoClaim(command, ExpiryIndex.now(context));
         ClaimProgress claim = new ClaimProgress(context, command);
+        claim.markSeen();
         List<PendingEntry> next = claim.group.pending(null, options.start, 1);
         for (long attempts = options.count * ATTEMPTS_PER_CLAIM;
                 attempts > 0 && !next.isEmpty() && claim.size() < options.count && !claim.allocations.isFull();
@@ -116,6 +119,13 @@ public final class StreamClaimCommands {
             allocations = found.newCounter();
         }
 
+        /** Records the attempt, which creates the consumer even if nothing is claimed. */
+        void markSeen() {
+            if (!CommandVersionGate.isBeforeRedis74(context)) {
+                groups.touchConsumer(context, command.bytes(0), group, command.bytes(2), false);
+            }
+        }
+
         void consider(PendingEntry pending, StreamClaimOptions options) {
             StreamEntry entry = stream.entry(pending.id());
             if (entry == null) {
@@ -129,7 +139,7 @@ public final class StreamClaimCommands {
         void take(StreamEntry entry, long before, StreamClaimOptions options) {
             byte[] consumer = command.bytes(2);
             if (taken.isEmpty()) {
-                groups.touchConsumer(context, command.bytes(0), group, consumer);
+                groups.touchConsumer(context, command.bytes(0), group, consumer, true);
             }
             long deliveries = options.deliveries >= 0 ? options.deliveries : options.justId ? before : before + 1;
             group.putPending(new PendingEntry(entry.id(), consumer, options.delivered, deliveries));

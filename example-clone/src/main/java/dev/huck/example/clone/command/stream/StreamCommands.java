@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReadyKeys;
@@ -45,6 +46,7 @@ public final class StreamCommands {
                         "Adds an entry and returns its ID; with * as ID the stream picks one.",
                         "key",
                         "[NOMKSTREAM]",
+                        ReferencePolicy.SYNTAX,
                         "[MAXLEN [=|~] threshold|MINID [=|~] threshold]",
                         "[LIMIT count]",
                         "id",
@@ -57,7 +59,8 @@ public final class StreamCommands {
                         "MAXLEN|MINID",
                         "[=|~]",
                         "threshold",
-                        "[LIMIT count]"));
+                        "[LIMIT count]",
+                        ReferencePolicy.SYNTAX));
         table.write("xdel", atLeast(2), this::xdel, spec -> spec.keys(SHORTENED)
                 .flags("fast")
                 .help("Removes entries and returns how many there were.", "key", "id ..."));
@@ -215,6 +218,9 @@ public final class StreamCommands {
             throw noSuchKey();
         }
         StreamValue stream = of(old);
+        if (stream.lastDeleted().isAfter(history.last) && !CommandVersionGate.isBeforeRedis74(context)) {
+            throw new CommandException("ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
+        }
         if (stream.topId().isAfter(history.last)) {
             throw tooSmall("ID", "target stream top item");
         }

@@ -71,7 +71,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         if (after.equals(MIN)) {
             throw new CommandException("ERR invalid end ID for the interval");
         }
-        return new StreamId(after.sequence == 0 ? after.millis - 1 : after.millis, after.sequence - 1);
+        return after.previous();
     }
 
     private static boolean isOpen(byte[] text) {
@@ -123,6 +123,11 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     /** Returns the smallest ID that is greater than this ID, wrapping from {@link #MAX} to {@link #MIN}. */
     StreamId next() {
         return new StreamId(sequence == -1 ? millis + 1 : millis, sequence + 1);
+    }
+
+    /** Returns the greatest ID that is less than this ID. */
+    StreamId previous() {
+        return new StreamId(sequence == 0 ? millis - 1 : millis, sequence - 1);
     }
 
     boolean isAfter(StreamId other) {

@@ -1,8 +1,11 @@
 package dev.huck.example.clone.command.stream;
 
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.ReadContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +14,7 @@ public final class StreamReadOptions {
     static final KeySpec KEYS = KeySpec.after("STREAMS", 1, -1, 2).access("RO", "access");
     static final KeySpec GROUP_KEYS = KeySpec.after("STREAMS", 4, -1, 2).access("RO", "access");
 
-    /** As in Redis, a command without {@code COUNT} gets at most this many entries after it has blocked. */
+    /** As in Redis 7.0, a command without {@code COUNT} gets at most this many entries after it has blocked. */
     private static final long DEFAULT_COUNT_AFTER_BLOCKING = 1000;
 
     private final Command command;
@@ -34,8 +37,9 @@ public final class StreamReadOptions {
             at = read(at, inScript);
         }
         if ((command.count() - firstKey) % 2 != 0) {
-            throw new CommandException(
-                    "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+            throw new CommandException("ERR Unbalanced '" + (forGroup ? "xreadgroup" : "xread")
+                    + "' list of streams: for each stream key an " + (forGroup ? "ID or '>'" : "ID, '+', or '$'")
+                    + " must be specified.");
         }
         if (forGroup && group < 0) {
             throw new CommandException("ERR Missing GROUP option for XREADGROUP");
@@ -47,10 +51,14 @@ public final class StreamReadOptions {
         }
     }
 
-    /** Refuses {@code XREAD} or {@code XREADGROUP} with the {@code BLOCK} option inside a script. */
+    /** Refuses {@code XREAD} or {@code XREADGROUP} with the {@code BLOCK} option inside a script, as Redis 7.0 does. */
     public static void checkInScript(Command command) {
         if (command.name().equals("xread") || command.name().equals("xreadgroup")) {
-            var unused = new StreamReadOptions(command, true);
+            try {
+                var unused = new StreamReadOptions(command, true);
+            } catch (CommandException e) {
+                throw Redis74Syntax.withEarlierMessage(e);
+            }
         }
     }
 
@@ -107,8 +115,8 @@ public final class StreamReadOptions {
     }
 
     /** Returns the maximum number of entries to read from each stream. */
-    long maxEntries(boolean hasWaited) {
-        return count > 0 ? count : hasWaited ? DEFAULT_COUNT_AFTER_BLOCKING : Long.MAX_VALUE;
+    long maxEntries(boolean isWakeupOfRedis70) {
+        return count > 0 ? count : isWakeupOfRedis70 ? DEFAULT_COUNT_AFTER_BLOCKING : Long.MAX_VALUE;
     }
 
     boolean needsAck() {
@@ -137,6 +145,18 @@ public final class StreamReadOptions {
         return command.bytes(firstKey + stream);
     }
 
+    /** Whether the client asks for the last entry of the given stream, with {@code +}. */
+    boolean asksForLastEntry(ReadContext context, int stream) {
+        return command.is(firstKey + size() + stream, "+") && !CommandVersionGate.isBeforeRedis74(context);
+    }
+
+    /** Returns the error for a special ID that only {@code XREAD} accepts. */
+    static CommandException meaninglessForGroup(String id) {
+        return new CommandException("ERR The " + id + " ID is meaningless in the context of XREADGROUP: you want to"
+                + " read the history of this consumer by specifying a proper ID, or use the > ID to get new messages."
+                + " The " + id + " ID would just return an empty result set.");
+    }
+
     /**
      * Returns the ID after which the given stream is read.
      *
@@ -149,9 +169,7 @@ public final class StreamReadOptions {
             return null;
         }
         if (command.is(at, "$")) {
-            throw new CommandException("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the"
-                    + " history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID"
-                    + " would just return an empty result set.");
+            throw meaninglessForGroup("$");
         }
         if (command.is(at, ">")) {
             throw new CommandException("ERR The > ID can be specified only when calling XREADGROUP using the GROUP"

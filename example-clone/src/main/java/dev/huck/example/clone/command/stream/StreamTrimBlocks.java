@@ -98,16 +98,17 @@ final class StreamTrimBlocks {
         return blocks == 0 ? 0 : entriesThrough(blocks - 1);
     }
 
-    private StreamId lastId(long block) {
+    /** Returns the last ID that was added to a block. */
+    StreamId lastId(long block) {
         return StreamId.read(blockInfo(starts.nth(block)).position(2 * Long.BYTES));
     }
 
-    private long blockOf(StreamId id) {
+    long blockOf(StreamId id) {
         byte[] key = id.encode();
         return starts.rank(key) - (starts.get(key) == null ? 1 : 0);
     }
 
-    private long entriesThrough(long block) {
+    long entriesThrough(long block) {
         return block + 1 < count() ? entries.rank(starts.nth(block + 1)) : entries.size();
     }
 }

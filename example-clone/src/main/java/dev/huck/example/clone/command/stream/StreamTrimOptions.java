@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The trimming options of {@code XTRIM} and {@code XADD}, which decide how many of the oldest entries are removed. */
@@ -19,12 +20,18 @@ final class StreamTrimOptions {
     /** The {@code LIMIT} option: the maximum number of entries to remove, or 0 for no limit. */
     private long limit = NONE;
 
+    private @Nullable ReferencePolicy policy;
+
     /**
      * Parses one trimming option.
      *
      * @return the index of the next argument, or {@code at} if the argument is not a trimming option
      */
     int read(Command command, int at) {
+        if (policy == null && ReferencePolicy.of(command, at) != null) {
+            policy = ReferencePolicy.of(command, at);
+            return at + 1;
+        }
         int left = command.count() - at - 1;
         if (left > 0 && command.is(at, "limit")) {
             limit = notNegative(command, at + 1, "LIMIT");
@@ -91,21 +98,65 @@ final class StreamTrimOptions {
     }
 
     /**
-     * Trims a stream, and returns the number of removed entries.
+     * Trims a stream.
      *
      * @param perBlock the maximum number of entries in a block; 0 for no limit
      */
-    long apply(StreamValue stream, long perBlock) {
+    void apply(StreamValue stream, long perBlock) {
         long count = minId != null ? stream.rank(minId) : trims() ? Math.max(0, stream.length() - maxLength) : 0;
-        if (isApproximate && count > 0) {
-            long usual = DEFAULT_LIMIT_BLOCKS
-                    * Math.min(
-                            perBlock == 0 ? ReplicatedSettings.DEFAULT.streamBlock() : perBlock,
-                            MAX_DEFAULT_LIMIT / DEFAULT_LIMIT_BLOCKS);
-            count = limit == 0 ? count : Math.min(count, limit == NONE ? usual : limit);
-            count = stream.blocks().countInWholeBlocks(count, minId);
+        if (count == 0) {
+            return;
         }
-        stream.trim(count);
-        return count;
+        if (policy != null && policy != ReferencePolicy.KEEPREF) {
+            trimEntryByEntry(stream, policy, maxRemoved(perBlock));
+        } else if (isApproximate) {
+            stream.trim(stream.blocks().countInWholeBlocks(Math.min(count, maxRemoved(perBlock)), minId));
+        } else {
+            stream.trim(count);
+        }
+    }
+
+    private long maxRemoved(long perBlock) {
+        if (!isApproximate || limit == 0) {
+            return Long.MAX_VALUE;
+        }
+        long blockSize = perBlock == 0 ? ReplicatedSettings.DEFAULT.streamBlock() : perBlock;
+        return limit != NONE
+                ? limit
+                : DEFAULT_LIMIT_BLOCKS * Math.min(blockSize, MAX_DEFAULT_LIMIT / DEFAULT_LIMIT_BLOCKS);
+    }
+
+    /**
+     * Trims the entries that a policy releases. As in Redis, {@code ~} only enables the limit, and trimming ends with
+     * the first block that is not wholly beyond the threshold.
+     */
+    private void trimEntryByEntry(StreamValue stream, ReferencePolicy references, long maxRemoved) {
+        List<ConsumerGroup> groups = stream.groups();
+        StreamTrimBlocks blocks = stream.blocks();
+        long before = stream.length();
+        long kept = 0;
+        boolean continues = true;
+        while (continues && kept < stream.length()) {
+            StreamId first = stream.idAt(kept);
+            long block = blocks.blockOf(first);
+            long size = blocks.entriesThrough(block) - kept;
+            boolean isUnread = references == ReferencePolicy.ACKED
+                    && groups.stream().anyMatch(group -> first.isAfter(group.lastDelivered()));
+            if (isUnread || before - stream.length() + size > maxRemoved) {
+                return;
+            }
+            continues = minId != null ? minId.isAfter(blocks.lastId(block)) : stream.length() - size >= maxLength;
+            for (long i = 0; i < size; i++) {
+                StreamId id = stream.idAt(kept);
+                if (minId != null ? !minId.isAfter(id) : stream.length() <= maxLength) {
+                    return;
+                }
+                if (references.release(groups, id)) {
+                    stream.trim(id);
+                } else {
+                    kept++;
+                }
+            }
+        }
     }
 }

@@ -130,11 +130,17 @@ public final class StreamValue {
 
     /** Removes an entry, and returns whether the entry existed. */
     boolean delete(StreamId id) {
+        boolean existed = trim(id);
+        lastDeleted = existed && id.isAfter(lastDeleted) ? id : lastDeleted;
+        return existed;
+    }
+
+    /** Like {@link #delete}, but leaves {@link #lastDeleted} unchanged, as all trimming does. */
+    boolean trim(StreamId id) {
         if (entries.remove(id.encode()) == null) {
             return false;
         }
         length--;
-        lastDeleted = id.isAfter(lastDeleted) ? id : lastDeleted;
         blocks().onEntryRemoved(id);
         return true;
     }
@@ -151,6 +157,11 @@ public final class StreamValue {
 
     StreamTrimBlocks blocks() {
         return new StreamTrimBlocks(elements.region(collection, BLOCKS), entries);
+    }
+
+    /** Returns the ID of the entry at a zero-based position. */
+    StreamId idAt(long rank) {
+        return StreamId.decode(entries.nth(rank));
     }
 
     /** Returns the number of entries whose ID is less than the given ID. */

@@ -4,6 +4,8 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReadyKeys;
@@ -120,13 +122,18 @@ public final class XgroupCommands {
         if (stream.group(command.bytes(2)) != null) {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
         }
-        stream.createGroup(command.bytes(2), id, options.read);
+        stream.createGroup(command.bytes(2), id, entriesRead(context, stream, options));
         if (isNew) {
             streams.store(context, key, null, stream);
         } else {
             notifyEvent(context, "create", key);
         }
         reply.ok();
+    }
+
+    /** A group can't have read more entries than were ever added. */
+    private static long entriesRead(WriteContext context, StreamValue stream, XgroupOptions options) {
+        return CommandVersionGate.isBeforeRedis74(context) ? options.read : Math.min(options.read, stream.added());
     }
 
     private void setId(WriteContext context, Command command, Reply reply) {
@@ -136,7 +143,7 @@ public final class XgroupCommands {
             throw wrongSubcommand(command);
         }
         StreamId id = command.is(3, "$") ? stream.lastId() : StreamId.parseBound(command.bytes(3));
-        group.moveTo(id, XgroupOptions.of(command).read);
+        group.moveTo(id, entriesRead(context, stream, XgroupOptions.of(command)));
         notifyEvent(context, "setid", command.bytes(1));
         reply.ok();
     }
@@ -156,17 +163,25 @@ public final class XgroupCommands {
         ConsumerGroup group = group(stream(context, command), command);
         boolean isNew = !group.hasConsumer(command.bytes(3));
         if (isNew) {
-            touchConsumer(context, command.bytes(1), group, command.bytes(3));
+            touchConsumer(context, command.bytes(1), group, command.bytes(3), false);
         }
         reply.integer(isNew ? 1 : 0);
     }
 
-    /** Records that a consumer is active at the current time, and creates the consumer if it is new. */
-    void touchConsumer(WriteContext context, byte[] key, ConsumerGroup group, byte[] consumer) {
-        if (!group.hasConsumer(consumer)) {
+    /**
+     * Records that a consumer is seen at the current time, and creates the consumer if it is new.
+     *
+     * @param isActive whether the consumer has received entries that are now pending
+     */
+    void touchConsumer(WriteContext context, byte[] key, ConsumerGroup group, byte[] name, boolean isActive) {
+        GroupConsumer old = group.consumer(name);
+        if (old == null) {
             notifyEvent(context, "createconsumer", key);
         }
-        group.putConsumer(consumer, ExpiryIndex.now(context));
+        long now = ExpiryIndex.now(context);
+        long before = old == null ? ConsumerGroup.NEVER : old.active();
+        long active = isActive || CommandVersionGate.isBeforeRedis74(context) ? now : before;
+        group.putConsumer(new GroupConsumer(name, now, active));
     }
 
     private void removeConsumer(WriteContext context, Command command, Reply reply) {

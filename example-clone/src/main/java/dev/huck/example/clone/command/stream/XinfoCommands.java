@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -61,7 +62,7 @@ public final class XinfoCommands {
         List<ConsumerGroup> groups = stream.groups();
         reply.text("groups");
         reply.array(groups.size());
-        groups.forEach(group -> writeInFull(reply, stream, group, limit));
+        groups.forEach(group -> writeInFull(context, reply, stream, group, limit));
     }
 
     private static long parseFullCount(Command xinfo) {
@@ -94,19 +95,24 @@ public final class XinfoCommands {
         }
     }
 
-    private static void writeInFull(Reply reply, StreamValue stream, ConsumerGroup group, long limit) {
+    private static void writeInFull(
+            ReadContext context, Reply reply, StreamValue stream, ConsumerGroup group, long limit) {
+        boolean hasActiveTime = !CommandVersionGate.isBeforeRedis74(context);
         reply.map(7);
         field(reply, "name", group.name());
-        writePosition(reply, stream, group);
+        writePosition(context, reply, stream, group);
         field(reply, "pel-count", group.countPending());
         writePending(reply, group.pending(null, StreamId.MIN, limit), true);
         List<GroupConsumer> consumers = group.consumers();
         reply.text("consumers");
         reply.array(consumers.size());
         for (GroupConsumer consumer : consumers) {
-            reply.map(4);
+            reply.map(hasActiveTime ? 5 : 4);
             field(reply, "name", consumer.name());
             field(reply, "seen-time", consumer.seen());
+            if (hasActiveTime) {
+                field(reply, "active-time", consumer.active());
+            }
             field(reply, "pel-count", group.countPending(consumer.name()));
             writePending(reply, group.pending(consumer.name(), StreamId.MIN, limit), false);
         }
@@ -126,10 +132,10 @@ public final class XinfoCommands {
         }
     }
 
-    private static void writePosition(Reply reply, StreamValue stream, ConsumerGroup group) {
+    private static void writePosition(ReadContext context, Reply reply, StreamValue stream, ConsumerGroup group) {
         field(reply, "last-delivered-id", group.lastDelivered().toString());
         field(reply, "entries-read", group.entriesRead() == ConsumerGroup.UNKNOWN ? null : (Long) group.entriesRead());
-        field(reply, "lag", new ConsumerGroupLag(stream).lag(group));
+        field(reply, "lag", new ConsumerGroupLag(context, stream).lag(group));
     }
 
     private void groups(ReadContext context, Command command, Reply reply) {
@@ -141,19 +147,25 @@ public final class XinfoCommands {
             field(reply, "name", group.name());
             field(reply, "consumers", group.countConsumers());
             field(reply, "pending", group.countPending());
-            writePosition(reply, stream, group);
+            writePosition(context, reply, stream, group);
         }
     }
 
     private void consumers(ReadContext context, Command command, Reply reply) {
         ConsumerGroup group = XgroupCommands.group(find(context, command), command);
         List<GroupConsumer> consumers = group.consumers();
+        boolean hasActiveTime = !CommandVersionGate.isBeforeRedis74(context);
+        long now = ExpiryIndex.now(context);
         reply.array(consumers.size());
         for (GroupConsumer consumer : consumers) {
-            reply.map(3);
+            reply.map(hasActiveTime ? 4 : 3);
             field(reply, "name", consumer.name());
             field(reply, "pending", group.countPending(consumer.name()));
-            field(reply, "idle", Math.max(0, ExpiryIndex.now(context) - consumer.seen()));
+            field(reply, "idle", Math.max(0, now - consumer.seen()));
+            if (hasActiveTime) {
+                long active = consumer.active();
+                field(reply, "inactive", active == ConsumerGroup.NEVER ? active : Math.max(0, now - active));
+            }
         }
     }
 

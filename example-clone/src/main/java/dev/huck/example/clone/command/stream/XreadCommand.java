@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code XREAD}, which is a read. Only commands in the log can block, so with {@code BLOCK} it is replaced by an
@@ -42,7 +44,8 @@ public final class XreadCommand {
         table.read("xread", atLeast(3), this::read, spec -> spec.keys(StreamReadOptions.KEYS)
                 .flags("blocking")
                 .help(
-                        "Returns the entries of streams after an ID for each, or waits for some; $ is the last ID.",
+                        "Returns the entries of streams after an ID for each, or waits for some; $ is the last ID,"
+                                + " and + returns the last entry.",
                         "[COUNT count]",
                         "[BLOCK milliseconds]",
                         "STREAMS key ...",
@@ -78,10 +81,20 @@ public final class XreadCommand {
         List<StreamId> positions = new ArrayList<>();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = streams.find(context, options.key(i));
-            StreamId id = options.id(i);
-            positions.add(id != null ? id : stream == null ? StreamId.MIN : stream.lastId());
+            if (options.asksForLastEntry(context, i)) {
+                positions.add(beforeLastEntry(stream));
+            } else {
+                StreamId id = options.id(i);
+                positions.add(id != null ? id : stream == null ? StreamId.MIN : stream.lastId());
+            }
         }
         return positions;
+    }
+
+    private static StreamId beforeLastEntry(@Nullable StreamValue stream) {
+        return stream == null || stream.length() == 0
+                ? StreamId.MIN
+                : stream.topId().previous();
     }
 
     private List<StreamReadResult> find(ReadContext context, StreamReadOptions options, List<StreamId> positions) {
@@ -102,11 +115,14 @@ public final class XreadCommand {
         StreamReadOptions options = new StreamReadOptions(command);
         List<StreamReadResult> found;
         if (context.hasWaited()) {
-            found = findAfterWakeup(context, options);
+            found = CommandVersionGate.isBeforeRedis74(context)
+                    ? findFirstReady(context, options)
+                    : findAfterWakeup(context, options);
         } else {
             List<StreamId> positions = positions(context, options);
             found = find(context, options, positions);
-            if (IntStream.range(0, options.size()).anyMatch(i -> options.id(i) == null)) {
+            if (IntStream.range(0, options.size())
+                    .anyMatch(i -> !options.asksForLastEntry(context, i) && options.id(i) == null)) {
                 // Save the resolved IDs, because after a wakeup $ must still mean the last ID at the time of blocking.
                 ByteBuffer note = ByteBuffer.allocate(positions.size() * StreamId.BYTES);
                 positions.forEach(id -> note.put(id.encode()));
@@ -120,6 +136,26 @@ public final class XreadCommand {
 
     /** Finds the entries that arrived while the command was blocked. A key that holds another type is ignored. */
     private List<StreamReadResult> findAfterWakeup(WriteContext context, StreamReadOptions options) {
+        ByteBuffer positions = ByteBuffer.wrap(context.kept());
+        List<StreamReadResult> found = new ArrayList<>();
+        CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        for (int i = 0; i < options.size(); i++) {
+            StoredValue value = database.find(context, options.key(i));
+            if (value != null && value.kind() == StoredValue.DataType.STREAM) {
+                StreamValue stream = streams.of(value);
+                StreamId given = options.asksForLastEntry(context, i) ? beforeLastEntry(stream) : options.id(i);
+                StreamId position = given != null ? given : StreamId.read(positions.position(i * StreamId.BYTES));
+                List<StreamEntry> entries = stream.after(position, options.maxEntries(false), allocations);
+                if (!entries.isEmpty()) {
+                    found.add(new StreamReadResult(i, entries));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Serves a woken command as Redis 7.0 does: from the first stream that got an entry. */
+    private List<StreamReadResult> findFirstReady(WriteContext context, StreamReadOptions options) {
         ByteBuffer positions = ByteBuffer.wrap(context.kept());
         for (int i : blocking.streamsInReadyOrder(context, options)) {
             StoredValue value = database.find(context, options.key(i));

@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.command.stream.XreadCommand.StreamReadResult;
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReadyKeys;
@@ -51,10 +52,16 @@ public final class XreadgroupCommand {
 
     private void read(WriteContext context, Command command, Reply reply) {
         StreamReadOptions options = new StreamReadOptions(command);
-        List<StreamReadResult> found = context.hasWaited() ? findAfterWakeup(context, options) : find(context, options);
+        List<StreamReadResult> found =
+                isWakeupOfRedis70(context) ? findFirstReady(context, options) : find(context, options);
         if (!found.isEmpty() || !blocking.tryBlock(context, options)) {
             XreadCommand.write(reply, options, found);
         }
+    }
+
+    /** Since Redis 7.2, a woken command runs like a new one. */
+    private static boolean isWakeupOfRedis70(WriteContext context) {
+        return context.hasWaited() && CommandVersionGate.isBeforeRedis74(context);
     }
 
     private List<StreamReadResult> find(WriteContext context, StreamReadOptions options) {
@@ -63,6 +70,9 @@ public final class XreadgroupCommand {
             StreamValue stream = streams.find(context, options.key(i));
             if (stream == null || stream.group(options.group()) == null) {
                 throw XgroupCommands.noKeyOrGroup(options.key(i), options.group(), " in XREADGROUP with GROUP option");
+            }
+            if (options.asksForLastEntry(context, i)) {
+                throw StreamReadOptions.meaninglessForGroup("+");
             }
             // All IDs are validated first, so that nothing is delivered if an ID is invalid.
             var unused = options.id(i);
@@ -85,8 +95,8 @@ public final class XreadgroupCommand {
         return found;
     }
 
-    /** Delivers the entries that arrived while the command was blocked. */
-    private List<StreamReadResult> findAfterWakeup(WriteContext context, StreamReadOptions options) {
+    /** Serves a woken command as Redis 7.0 does: from the first stream that got an entry. */
+    private List<StreamReadResult> findFirstReady(WriteContext context, StreamReadOptions options) {
         for (int i : blocking.streamsInReadyOrder(context, options)) {
             StoredValue value = database.find(context, options.key(i));
             if (value == null || value.kind() != StoredValue.DataType.STREAM) {
@@ -106,9 +116,7 @@ public final class XreadgroupCommand {
         return List.of();
     }
 
-    /**
-     * Delivers entries that no consumer of the group has received yet. Changes nothing if there are no such entries.
-     */
+    /** Delivers entries that no consumer of the group has received yet. */
     private List<StreamEntry> deliverNew(
             WriteContext context,
             StreamReadOptions options,
@@ -117,16 +125,23 @@ public final class XreadgroupCommand {
             ConsumerGroup group,
             CommandHeapGuard.AllocationCounter allocations) {
         List<StreamEntry> entries =
-                stream.after(group.lastDelivered(), options.maxEntries(context.hasWaited()), allocations);
+                stream.after(group.lastDelivered(), options.maxEntries(isWakeupOfRedis70(context)), allocations);
+        byte[] consumer = options.consumer();
         if (entries.isEmpty()) {
+            if (!context.hasWaited() && !CommandVersionGate.isBeforeRedis74(context)) {
+                // The command may block after this change. That is safe, because all nodes apply the first attempt,
+                // and repeating the change is harmless.
+                groups.touchConsumer(context, options.key(which), group, consumer, false);
+            }
             return entries;
         }
-        byte[] consumer = options.consumer();
-        groups.touchConsumer(context, options.key(which), group, consumer);
-        ConsumerGroupLag progress = new ConsumerGroupLag(stream);
+        groups.touchConsumer(context, options.key(which), group, consumer, options.needsAck());
+        ConsumerGroupLag progress = new ConsumerGroupLag(context, stream);
         long read = group.entriesRead();
+        StreamId previous = group.lastDelivered();
         for (StreamEntry entry : entries) {
-            read = progress.entriesReadAfter(read, entry.id());
+            read = progress.entriesReadAfter(read, previous, entry.id());
+            previous = entry.id();
             if (options.needsAck()) {
                 group.putPending(new PendingEntry(entry.id(), consumer, ExpiryIndex.now(context), 1));
             }
@@ -145,7 +160,7 @@ public final class XreadgroupCommand {
             StreamId after,
             CommandHeapGuard.AllocationCounter allocations) {
         byte[] consumer = options.consumer();
-        groups.touchConsumer(context, options.key(which), group, consumer);
+        groups.touchConsumer(context, options.key(which), group, consumer, false);
         List<StreamEntry> entries = new ArrayList<>();
         for (PendingEntry pending : group.pending(consumer, after.next(), options.maxEntries(false))) {
             // At least one entry is returned, because an empty reply would mean that no entry is pending.

@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.StoredValue;
@@ -190,9 +191,18 @@ public final class BitmapCommands {
     }
 
     private void bitCount(ReadContext context, Command command, Reply reply) {
+        if (!CommandVersionGate.isBeforeRedis74(context)) {
+            if (command.count() == 2 || command.count() > 4) {
+                throw CommandException.syntax();
+            }
+            if (command.count() > 2) {
+                command.integer(2); // An invalid end is reported before an invalid unit.
+            }
+            BitRange.of(command, 1, 0);
+        }
         byte[] string = database.string(context, command.bytes(0));
         if (string == null) {
-            reply.integer(0); // As in Redis, the other arguments are not validated if the key does not exist.
+            reply.integer(0);
             return;
         }
         if (command.count() == 2 || command.count() > 4) {
@@ -211,6 +221,12 @@ public final class BitmapCommands {
 
     private void bitPos(ReadContext context, Command command, Reply reply) {
         boolean isOn = parseSearchedBit(command);
+        if (!CommandVersionGate.isBeforeRedis74(context)) {
+            if (command.count() > 5) {
+                throw CommandException.syntax();
+            }
+            BitRange.of(command, 2, 0); // The range is validated even if the key does not exist.
+        }
         byte[] string = database.string(context, command.bytes(0));
         if (string == null) {
             reply.integer(isOn ? -1 : 0);

@@ -2,11 +2,12 @@ package dev.huck.example.clone.command.string;
 
 import dev.huck.example.clone.command.support.ExpiryOption;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed options of {@code SET} or {@code GETEX}. */
+/** The parsed options of {@code SET}, {@code MSETEX} or {@code GETEX}. */
 final class SetCommandOptions {
     private final Command command;
     private @Nullable ExpiryOption time;
@@ -16,6 +17,8 @@ final class SetCommandOptions {
      */
     private int amountIndex;
 
+    private @Nullable StringComparison comparison;
+    private int comparedIndex;
     private boolean ifAbsent;
     private boolean ifPresent;
     private boolean returnsOld;
@@ -27,23 +30,43 @@ final class SetCommandOptions {
     }
 
     static SetCommandOptions ofSet(Command set) {
+        return parse(set, 2, true);
+    }
+
+    /** Parses the options that follow the key-value pairs of {@code MSETEX}. */
+    static SetCommandOptions ofMsetex(Command msetex, int first) {
+        return parse(msetex, first, false);
+    }
+
+    private static SetCommandOptions parse(Command set, int first, boolean hasOneKey) {
         SetCommandOptions options = new SetCommandOptions(set);
-        int at = 2;
+        int at = first;
         while (at < set.count()) {
             if (set.is(at, "nx") && !options.ifPresent) {
                 options.ifAbsent = true;
             } else if (set.is(at, "xx") && !options.ifAbsent) {
                 options.ifPresent = true;
-            } else if (set.is(at, "get")) {
+            } else if (set.is(at, "get") && hasOneKey) {
                 options.returnsOld = true;
             } else if (set.is(at, "keepttl") && options.time == null) {
                 options.keepsDeadline = true;
+            } else if (hasOneKey && StringComparison.of(set, at) != null) {
+                options.parseComparison(at++);
             } else {
                 options.parseExpiry(at++);
             }
             at++;
         }
         return options;
+    }
+
+    private void parseComparison(int at) {
+        StringComparison option = StringComparison.of(command, at);
+        if (ifAbsent || ifPresent || (comparison != null && comparison != option) || at + 1 == command.count()) {
+            throw CommandException.syntax();
+        }
+        comparison = option;
+        comparedIndex = at + 1;
     }
 
     static SetCommandOptions ofGetex(Command getex) {
@@ -70,14 +93,14 @@ final class SetCommandOptions {
         amountIndex = at + 1;
     }
 
-    /** Whether the value is set only if the key does not exist ({@code NX}). */
-    boolean ifAbsent() {
-        return ifAbsent;
-    }
-
-    /** Whether the value is set only if the key exists ({@code XX}). */
-    boolean ifPresent() {
-        return ifPresent;
+    /** Whether the conditions, such as {@code NX} or {@code IFEQ}, allow replacing a value; null for a missing key. */
+    boolean allowsReplacing(@Nullable StoredValue old) {
+        if (old == null ? ifPresent : ifAbsent) {
+            return false;
+        }
+        return comparison == null
+                || comparison.holds(
+                        old == null ? null : old.content(StoredValue.DataType.STRING), command.bytes(comparedIndex));
     }
 
     /** Whether the reply is the previous value ({@code GET}). */

@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.ExpiryOption;
+import dev.huck.example.clone.command.support.NumKeysArgument;
 import dev.huck.example.clone.command.support.ReplyHelpers;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
@@ -15,6 +16,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.util.Set;
 
 /** {@code GET}, {@code SET} and the other commands that read or write whole strings. */
 public final class StringCommands {
@@ -22,6 +24,8 @@ public final class StringCommands {
         "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]",
         "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]"
     };
+
+    private static final String CONDITION = "[NX|XX|IFEQ value|IFNE value]";
 
     private final Database database;
 
@@ -35,7 +39,7 @@ public final class StringCommands {
                         KeySpec.at(1).access("RW", "access", "update", "variable_flags"))
                 .flags("denyoom")
                 .check(StringCommands::checkSet)
-                .help("Sets the value of a key.", "key", "value", "[NX|XX]", "[GET]", TIME[0]));
+                .help("Sets the value of a key.", "key", "value", CONDITION, "[GET]", TIME[0]));
         table.read(
                 "get",
                 arity(1),
@@ -66,6 +70,12 @@ public final class StringCommands {
                 .flags("denyoom")
                 .check(StringCommands::checkKeyValuePairs)
                 .help("Sets the values of several keys if none of them exists.", "key value ..."));
+        table.write("msetex", atLeast(3), this::msetEx, spec -> spec.keys(
+                        new KeySpec(Set.of("OW", "update"), "", 1, true, 0, 2, 0))
+                .flags("denyoom")
+                .check(command ->
+                        SetCommandOptions.ofMsetex(command, pairsEnd(command)).deadline(0))
+                .help("Sets several keys and when they expire.", "numkeys", "key value ...", "[NX|XX]", TIME[0]));
     }
 
     private void declareSetters(CommandTable.Builder table) {
@@ -117,7 +127,7 @@ public final class StringCommands {
             context.countLookup(old != null);
         }
         byte[] replied = options.returnsOld() && old != null ? old.content(StoredValue.DataType.STRING) : null;
-        boolean sets = old == null ? !options.ifPresent() : !options.ifAbsent();
+        boolean sets = options.allowsReplacing(old);
         if (sets) {
             long kept = options.keepsDeadline() && old != null ? old.deadline() : deadline;
             database.set(context, key, new StoredValue(StoredValue.DataType.STRING, kept, command.bytes(1)));
@@ -197,6 +207,35 @@ public final class StringCommands {
             database.set(context, command.bytes(i), command.bytes(i + 1));
         }
         reply.ok();
+    }
+
+    /** Returns the index after the last key-value pair of {@code MSETEX}. */
+    private static int pairsEnd(Command msetex) {
+        String invalid = "ERR invalid numkeys value";
+        long pairs = NumKeysArgument.atLeastOne(msetex, 0, invalid);
+        if (pairs > (msetex.count() - 1) / 2) {
+            throw new CommandException(pairs > Integer.MAX_VALUE ? invalid : "ERR wrong number of key-value pairs");
+        }
+        return 1 + 2 * (int) pairs;
+    }
+
+    private void msetEx(WriteContext context, Command command, Reply reply) {
+        int end = pairsEnd(command);
+        SetCommandOptions options = SetCommandOptions.ofMsetex(command, end);
+        long deadline = options.deadline(ExpiryIndex.now(context));
+        for (int i = 1; i < end; i += 2) {
+            if (!options.allowsReplacing(database.peek(context, command.bytes(i)))) {
+                reply.integer(0);
+                return;
+            }
+        }
+        for (int i = 1; i < end; i += 2) {
+            byte[] key = command.bytes(i);
+            StoredValue old = options.keepsDeadline() ? database.peek(context, key) : null;
+            long kept = old == null ? deadline : old.deadline();
+            database.set(context, key, new StoredValue(StoredValue.DataType.STRING, kept, command.bytes(i + 1)));
+        }
+        reply.integer(1);
     }
 
     private void msetNx(WriteContext context, Command command, Reply reply) {

@@ -344,7 +344,6 @@ public final class TransactionCommands {
             return;
         }
         try {
-            CommandVersionGate.requireKnownSyntax(context, part);
             database.runNested(commands, context, part, reply);
             context.ranInTransaction(part, null);
         } catch (CommandException e) {

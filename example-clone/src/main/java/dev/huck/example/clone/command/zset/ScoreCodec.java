@@ -1,7 +1,10 @@
 package dev.huck.example.clone.command.zset;
 
 import dev.huck.example.clone.command.support.LongDouble;
+import dev.huck.example.clone.command.support.ShortestDouble;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ReadContext;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -31,6 +34,12 @@ public final class ScoreCodec {
         return Double.longBitsToDouble(ordered < 0 ? ordered ^ Long.MIN_VALUE : ~ordered);
     }
 
+    /** Formats a score for a reply. */
+    public static String text(ReadContext context, double score) {
+        return CommandVersionGate.isBeforeRedis74(context) ? text(score) : ShortestDouble.format(score);
+    }
+
+    /** Formats a score with 17 significant digits, as Redis 7.0 does. */
     public static String text(double score) {
         if (Double.isInfinite(score)) {
             return score > 0 ? "inf" : "-inf";
@@ -57,8 +66,9 @@ public final class ScoreCodec {
      * Formats a score as {@code ZSCAN} shows it for a small sorted set in Redis, where even large integers have no
      * exponent.
      */
-    public static String packedText(double score) {
-        return score == (long) score && Math.abs(score) <= 0x1p62 ? Long.toString((long) score) : text(score);
+    public static String packedText(ReadContext context, double score) {
+        boolean isInteger = score == (long) score && Math.abs(score) <= 0x1p62;
+        return isInteger ? Long.toString((long) score) : text(context, score);
     }
 
     /**

@@ -100,7 +100,7 @@ public final class SortedSetAlgebraCommands {
         table.read(
                 name,
                 atLeast(2),
-                (context, command, reply) -> write(reply, combine(context, command, 0, operation)),
+                (context, command, reply) -> write(context, reply, combine(context, command, 0, operation)),
                 spec -> spec.keys(read)
                         .check(command -> ZsetAlgebraOptions.keys(command, 0))
                         .help("Returns " + what + ".", arguments.toArray(new String[0])));
@@ -119,8 +119,8 @@ public final class SortedSetAlgebraCommands {
                         .help("Stores " + what + ", and returns how many.", arguments.toArray(new String[0])));
     }
 
-    private static void write(Reply reply, CombinedMembers result) {
-        SortedSetCommands.write(reply, result.members, result.members.size(), result.options.withScores());
+    private static void write(ReadContext context, Reply reply, CombinedMembers result) {
+        SortedSetCommands.write(context, reply, result.members, result.members.size(), result.options.withScores());
     }
 
     /** Runs a set operation. As in Redis, a key of the wrong type is reported before an invalid option. */

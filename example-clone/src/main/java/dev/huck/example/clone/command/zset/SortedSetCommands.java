@@ -9,6 +9,7 @@ import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
@@ -70,9 +71,9 @@ public final class SortedSetCommands {
     private void declareRank(CommandTable.Builder table, String name, boolean fromEnd, String help) {
         table.read(
                 name,
-                arity(2),
+                atLeast(2),
                 (context, command, reply) -> rank(context, command, reply, fromEnd),
-                spec -> spec.keys(1, 1, 1).flags("fast").help(help, "key", "member"));
+                spec -> spec.keys(1, 1, 1).flags("fast").help(help, "key", "member", "[WITHSCORE]"));
     }
 
     /** Returns the sorted set at a key, or an empty sorted set if the key does not exist. */
@@ -110,7 +111,7 @@ public final class SortedSetCommands {
         } else if (last == null) {
             reply.nil();
         } else {
-            reply.decimal(ScoreCodec.text(last));
+            reply.decimal(ScoreCodec.text(context, last));
         }
     }
 
@@ -159,34 +160,49 @@ public final class SortedSetCommands {
     }
 
     private void zscore(ReadContext context, Command command, Reply reply) {
-        scoreOrNil(reply, find(database, context, command.bytes(0)).score(command.bytes(1)));
+        scoreOrNil(context, reply, find(database, context, command.bytes(0)).score(command.bytes(1)));
     }
 
     private void zmscore(ReadContext context, Command command, Reply reply) {
         SortedSetValue members = find(database, context, command.bytes(0));
         reply.array(command.count() - 1);
         for (int i = 1; i < command.count(); i++) {
-            scoreOrNil(reply, members.score(command.bytes(i)));
+            scoreOrNil(context, reply, members.score(command.bytes(i)));
         }
     }
 
-    private static void scoreOrNil(Reply reply, @Nullable Double score) {
+    private static void scoreOrNil(ReadContext context, Reply reply, @Nullable Double score) {
         if (score == null) {
             reply.nil();
         } else {
-            reply.decimal(ScoreCodec.text(score));
+            reply.decimal(ScoreCodec.text(context, score));
         }
     }
 
     private void rank(ReadContext context, Command command, Reply reply, boolean fromEnd) {
+        if (command.count() > 3) {
+            throw CommandException.wrongNumberOfArguments(command);
+        }
+        boolean withScore = command.count() == 3;
+        if (withScore && !command.is(2, "withscore")) {
+            throw CommandException.syntax();
+        }
         SortedSetValue members = find(database, context, command.bytes(0));
         byte[] member = command.bytes(1);
         byte[] score = members.scores().get(member);
-        if (score == null) {
+        if (score == null && withScore) {
+            reply.nilArray();
+        } else if (score == null) {
             reply.nil();
         } else {
             long rank = members.rank(SortedSetValue.orderKey(score, member));
+            if (withScore) {
+                reply.array(2);
+            }
             reply.integer(fromEnd ? members.size() - 1 - rank : rank);
+            if (withScore) {
+                scoreOrNil(context, reply, ScoreCodec.decode(score, 0));
+            }
         }
     }
 
@@ -198,11 +214,16 @@ public final class SortedSetCommands {
                 reply,
                 database.memoryGuard(),
                 members.scores(),
-                member -> scoreOrNil(reply, members.score(member)));
+                member -> scoreOrNil(context, reply, members.score(member)));
     }
 
     /** Writes members to the reply, with their scores if requested. */
-    static void write(Reply reply, Iterable<SortedSetValue.ScoredMember> members, int count, boolean withScores) {
+    static void write(
+            ReadContext context,
+            Reply reply,
+            Iterable<SortedSetValue.ScoredMember> members,
+            int count,
+            boolean withScores) {
         if (withScores) {
             reply.pairs(count);
         } else {
@@ -214,7 +235,7 @@ public final class SortedSetCommands {
             }
             reply.bulk(member.name());
             if (withScores) {
-                reply.decimal(ScoreCodec.text(member.score()));
+                reply.decimal(ScoreCodec.text(context, member.score()));
             }
         }
     }

@@ -87,7 +87,7 @@ public final class SortedSetPopCommands {
                 atLeast(2),
                 (context, command, reply) -> popOrBlock(context, command, reply, fromMin),
                 spec -> spec.keys(KeySpec.range(1, -2, 1).access("RW", "access", "delete"))
-                        .flags("noscript", "fast")
+                        .flags("fast")
                         .check(command -> BlockingPops.timeout(command, command.count() - 1))
                         .help(
                                 "Removes and returns the member with the " + which + " score, or waits for one.",
@@ -110,15 +110,15 @@ public final class SortedSetPopCommands {
                 take(context, command.bytes(0), fromMin, isOne ? 1 : NumericArguments.nonNegative(command, 1));
         if (isOne && !taken.isEmpty()) {
             reply.array(2);
-            write(reply, taken.get(0));
+            write(context, reply, taken.get(0));
         } else {
-            SortedSetCommands.write(reply, taken, taken.size(), true);
+            SortedSetCommands.write(context, reply, taken, taken.size(), true);
         }
     }
 
-    private static void write(Reply reply, SortedSetValue.ScoredMember member) {
+    private static void write(WriteContext context, Reply reply, SortedSetValue.ScoredMember member) {
         reply.bulk(member.name());
-        reply.decimal(ScoreCodec.text(member.score()));
+        reply.decimal(ScoreCodec.text(context, member.score()));
     }
 
     private List<SortedSetValue.ScoredMember> take(WriteContext context, byte[] key, boolean fromMin, long count) {
@@ -168,7 +168,7 @@ public final class SortedSetPopCommands {
         if (key != null) {
             reply.array(3);
             reply.bulk(key);
-            write(reply, take(context, key, fromMin, 1).get(0));
+            write(context, reply, take(context, key, fromMin, 1).get(0));
         } else if (!blocking.tryBlock(context, command, 0, keys, KIND, BlockingPops.timeout(command, keys))) {
             reply.nilArray();
         }
@@ -180,7 +180,7 @@ public final class SortedSetPopCommands {
             reply.array(taken.size());
             for (SortedSetValue.ScoredMember member : taken) {
                 reply.array(2);
-                write(reply, member);
+                write(context, reply, member);
             }
         };
     }

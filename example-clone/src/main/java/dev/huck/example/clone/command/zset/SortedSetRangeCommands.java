@@ -88,7 +88,7 @@ public final class SortedSetRangeCommands {
                     ZrangeOptions options = ZrangeOptions.of(command, 0, by, fromEnd);
                     List<SortedSetValue.ScoredMember> found =
                             options.of(SortedSetCommands.find(database, context, command.bytes(0)));
-                    SortedSetCommands.write(reply, found, found.size(), options.withScores());
+                    SortedSetCommands.write(context, reply, found, found.size(), options.withScores());
                 },
                 spec -> spec.keys(1, 1, 1)
                         .check(command -> ZrangeOptions.of(command, 0, by, fromEnd))

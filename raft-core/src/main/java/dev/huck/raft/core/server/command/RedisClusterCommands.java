@@ -70,7 +70,8 @@ final class RedisClusterCommands {
                 "Returns which node has the slots: the leader has all.",
                 view -> reply -> slots(view, reply));
         table.add(
-                CommandSpec.of("cluster|keyslot", Arity.arity(2), "stale").help("Returns a key's slot.", "key"),
+                CommandSpec.of("cluster|keyslot", Arity.arity(2), "loading", "stale")
+                        .help("Returns a key's slot.", "key"),
                 BuiltInCommandHandler.answer((command, reply) -> reply.integer(HashSlot.of(command.bytes(1)))));
         table.add(
                 CommandSpec.of("cluster|countkeysinslot", Arity.arity(2), "stale")
@@ -122,7 +123,8 @@ final class RedisClusterCommands {
     }
 
     private static CommandSpec spec(String name, String help) {
-        return CommandSpec.of("cluster|" + name, Arity.arity(1), "stale").help(help);
+        return CommandSpec.of("cluster|" + name, Arity.arity(1), "loading", "stale")
+                .help(help);
     }
 
     private Consumer<Reply> info(TopologyView view) {
