@@ -162,9 +162,9 @@ public interface WriteContext extends ReadContext {
     default void publish(byte[] channel, byte[] message) {}
 
     /**
-     * Like {@link #publish(byte[], byte[])}, and replies with the number of receiving clients on the node that writes
-     * the reply, as {@code PUBLISH} does. That number differs between nodes, so it does not count as part of the
-     * command's deterministic result. In a client session, whose replies are stored, the number is 0.
+     * Like {@link #publish(byte[], byte[])}, and replies with the number of receiving clients in the cluster, as
+     * {@code PUBLISH} does. While a member speaks a peer protocol older than 4, the reply counts only the clients of
+     * the node that writes it, and is 0 in a client session or if {@code reply} is not the command's own reply.
      *
      * @param channel the channel
      * @param message the message
@@ -203,4 +203,18 @@ public interface WriteContext extends ReadContext {
      * @param error the command's error; null if it succeeded
      */
     default void ranInScript(Command command, int database, @Nullable String error) {}
+
+    /**
+     * Replies as Redis's {@code PUBSUB} command does, about the subscribers in the whole cluster. The reply is the same
+     * on every node.
+     *
+     * @param pubsub {@code PUBSUB} with the subcommand {@code CHANNELS}, {@code NUMSUB}, {@code NUMPAT},
+     *     {@code SHARDCHANNELS} or {@code SHARDNUMSUB}, and a valid number of arguments
+     * @param reply receives the reply
+     * @throws CommandException while a member speaks a peer protocol older than 4
+     */
+    default void answerPubSub(Command pubsub, Reply reply) {
+        throw new CommandException(
+                "ERR subscribers can't be counted here until all members speak peer protocol 4: update them first");
+    }
 }

@@ -52,8 +52,8 @@ final class RatisAgreedConfiguration {
     Configuration nextConfiguration(RaftConfiguration members) {
         Configuration before = configuration;
         boolean first = before.members().isEmpty();
-        // The state machine's command version rises only when a backup is restored, because no node knows which
-        // versions the other members support.
+        // The protocol and the state machine's command version rise only when a backup is restored, because no node
+        // knows which versions the other members support.
         return new Configuration(
                 before.index(),
                 members(members),
@@ -72,6 +72,9 @@ final class RatisAgreedConfiguration {
 
     private Member member(RaftPeer peer, Member.VotingStatus part) {
         RatisMemberId name = RatisMemberId.of(peer.getId());
-        return new Member(name.store(), name.id(), name.address(), part, Member.SupportedVersions.of(0, machine));
+        Configuration agreed = configuration;
+        int protocol = agreed.members().isEmpty() ? 0 : agreed.protocol();
+        return new Member(
+                name.store(), name.id(), name.address(), part, Member.SupportedVersions.of(protocol, machine));
     }
 }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.offline.BackupSource;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -14,6 +15,7 @@ import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -40,12 +42,15 @@ final class RatisBackupRestorer {
             SnapshotInfo info = backup.info();
             Machine machine = machines.get();
             source.loadIntoMachine(backup, machine);
-            // A restore is the only time at which all members are known to support a newer command version.
+            // A restore is the only time at which all members are known to support newer versions.
             Configuration old = info.configuration();
             int version = Math.max(old.machine(), machine.versions().newest());
+            List<Member> members = old.members().stream()
+                    .map(member -> member.at(member.address(), Member.SupportedVersions.of(0, machine.versions())))
+                    .toList();
             to.save(
                     new LogPosition(info.position().index(), 0),
-                    new Configuration(old.index(), old.members(), old.settings(), version),
+                    new Configuration(old.index(), members, old.settings(), version),
                     info.stamp(),
                     info.digest(),
                     out -> backup.read(in -> copy(in, out)));

@@ -258,6 +258,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
                 .invited(invitation, isLeader(), requireWired(parts).ratis().memberCount());
     }
 
+    @Override
+    public boolean knowsMemberVersions() {
+        return false;
+    }
+
     /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */
     void writeEmptyEntry() {
         inbox.post(() -> requireWired(proposals).write(LogEntryCodec.noop(0)));

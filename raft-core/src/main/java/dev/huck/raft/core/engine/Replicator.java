@@ -90,6 +90,14 @@ public interface Replicator {
         return 0;
     }
 
+    /**
+     * Whether the configuration shows the versions that the members support now. If not, it shows the versions with
+     * which the cluster was created.
+     */
+    default boolean knowsMemberVersions() {
+        return true;
+    }
+
     /** Whether the caller runs on the engine's event loop, which every write needs. */
     default boolean isOnEventLoop() {
         return false;

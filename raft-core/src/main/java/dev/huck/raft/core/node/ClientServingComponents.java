@@ -67,7 +67,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 shutdown,
                 host.transport().commands(),
                 host.transport().settings());
-        ServerWiring opened = new ServerWiring(host, machines, snapshots, replicator, mail, commands, counters);
+        ServerWiring opened =
+                new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters);
         commands.check(opened.context().machine());
         opened.runner().boot();
         wiring = opened;

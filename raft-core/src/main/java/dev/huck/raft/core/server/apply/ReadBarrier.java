@@ -22,19 +22,29 @@ record ReadBarrier(
         Replicator replicator,
         long timeoutNanos) {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long FIRST_RECHECK_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
     /** Returns a stage that completes when the state is up to date as of this call. Thread-safe. */
     CompletionStage<Void> pass() {
+        return pass(timeoutNanos, RECHECK_NANOS);
+    }
+
+    /** Like {@link #pass()}, but checks more often at first, for a client that expects a fast reply. Thread-safe. */
+    CompletionStage<Void> passWithin(long nanos) {
+        return pass(nanos, FIRST_RECHECK_NANOS);
+    }
+
+    private CompletionStage<Void> pass(long within, long recheck) {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         long since = environment.nanoTime();
-        thread.execute(() -> check(since, passed));
+        thread.execute(() -> check(since, within, recheck, passed));
         return passed;
     }
 
-    private void check(long since, CompletableFuture<Void> passed) {
+    private void check(long since, long within, long recheck, CompletableFuture<Void> passed) {
         if (staleness.isFreshAsOf(since)) {
             passed.complete(null);
-        } else if (environment.nanoTime() - since > timeoutNanos) {
+        } else if (environment.nanoTime() - since > within) {
             passed.completeExceptionally(new HuckException.Busy(
                     "CLUSTERDOWN no leader has confirmed that this node has the latest writes: ask another node. For a"
                             + " snapshot of possibly old data, use SAVE and RAFT SNAPSHOT LIST"));
@@ -42,7 +52,7 @@ record ReadBarrier(
             if (!staleness.willBeFreshAsOf(since)) {
                 replicator.requestCommitIndex();
             }
-            thread.schedule(RECHECK_NANOS, () -> check(since, passed));
+            thread.schedule(recheck, () -> check(since, within, Math.min(2 * recheck, RECHECK_NANOS), passed));
         }
     }
 }

@@ -47,10 +47,12 @@ import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.SnapshotTaker;
+import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.StaleCacheWatchdog;
+import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
@@ -62,8 +64,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +98,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final Options options;
 
     private final PubSubService pubSub;
+    private final SubscriberCountReporter subscriberReporter;
     private final Authenticator authenticator;
     private final AuthenticationUserTable users;
     private final ConnectedClients clients;
@@ -138,6 +143,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * @param users the users against which clients are authenticated; updated when an entry changes them
      * @param authenticator authenticates clients, and logs the commands that are denied in scripts
      * @param pubSub this node's subscribers
+     * @param isUnresponsive whether this node is the leader and has not heard from the member with a given store id
      * @param nodeCommands returns the description of a command of the node or its transport; null for any other command
      */
     public record Dependencies(
@@ -150,6 +156,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             AuthenticationUserTable users,
             Authenticator authenticator,
             PubSubService pubSub,
+            LongPredicate isUnresponsive,
             Function<Command, @Nullable CommandSpec> nodeCommands) {}
 
     /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
@@ -211,6 +218,12 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks, keyTracker);
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
+        this.subscriberReporter = new SubscriberCountReporter(
+                shared.digestChannel().self(),
+                env.wallNanos(),
+                state,
+                subscriptions,
+                new SubscriberReporterHost(shared.isUnresponsive()));
         CommittedCommandRunner commands = new CommittedCommandRunner(
                 state,
                 executor,
@@ -286,6 +299,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     public void start(long logged) {
         inbox.post(() -> {
             pubSub.subscriptions().applied(logged);
+            subscriberReporter.start(logged > 0);
             startupLastIndex = logged;
             failedSteps.start(logged);
             checkLogReplayed();
@@ -375,6 +389,30 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Returns a stage that completes when the state has all writes that were acknowledged before. Thread-safe. */
     public CompletionStage<Void> readBarrier() {
         return readBarrier.pass();
+    }
+
+    /**
+     * Returns a stage that completes when the cluster counts this node's current subscribers, or after a short timeout.
+     * State machine thread only.
+     */
+    public CompletionStage<Void> whenSubscribersCounted() {
+        return subscriberReporter.whenReported();
+    }
+
+    /**
+     * Returns the cluster's subscriber counts once they include all confirmed subscriptions, or as they are after a
+     * short timeout. While a member lacks replicated counts, they are this node's counts. State machine thread only.
+     */
+    public CompletionStage<Supplier<SubscriberCounts>> latestSubscriberCounts() {
+        Supplier<SubscriberCounts> counts = () ->
+                state.subscriberCounts().isEnabled() ? state.subscriberCounts() : pubSub.subscriptions();
+        if (!state.subscriberCounts().isEnabled()) {
+            return CompletableFuture.completedFuture(counts);
+        }
+        return readBarrier
+                .passWithin(SubscriberCountReporter.TIMEOUT_NANOS)
+                .handle((passed, timeout) -> counts)
+                .thenCombine(whenSubscribersCounted(), (latest, counted) -> latest);
     }
 
     /** Returns the time that a command would get if this node wrote it to the log now; see {@link ReplicatedTimeTickScheduler#now}. */
@@ -537,7 +575,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * Thread-safe.
      */
     public CompletionStage<Result> write(Command command) {
-        InternalClient client = clients.openInternal();
+        return write(clients.openInternal(), command);
+    }
+
+    private static CompletionStage<Result> write(InternalClient client, Command command) {
         return client.write(command).thenApply(answer -> {
             client.close();
             return answer.result();
@@ -639,6 +680,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             inbox.post(() -> {}); // Reads have displaced keys from the tracking table; the next batch reports those.
         }
         pubSub.endBatch();
+        subscriberReporter.endBatch();
         if (users.pollChanged()) {
             clients.recheckPermissions();
         }
@@ -657,6 +699,33 @@ public final class StateMachineRunner implements ReplicatedMachine {
     @Override
     public void onLocalDivergence(long index, long base, boolean again) {
         inbox.post(() -> rebuilder.onLocalDivergence(index, base, again));
+    }
+
+    private final class SubscriberReporterHost implements SubscriberCountReporter.Host {
+        private final LongPredicate isUnresponsive;
+
+        SubscriberReporterHost(LongPredicate isUnresponsive) {
+            this.isUnresponsive = isUnresponsive;
+        }
+
+        @Override
+        public CompletionStage<Result> write(Command command) {
+            return StateMachineRunner.write(clients.openForwarding(), command);
+        }
+
+        @Override
+        public void schedule(long nanos, Runnable task) {
+            if (nanos == 0) {
+                inbox.post(task);
+            } else {
+                StateMachineRunner.this.schedule(nanos, task);
+            }
+        }
+
+        @Override
+        public boolean isUnresponsive(long member) {
+            return isUnresponsive.test(member);
+        }
     }
 
     private final class StateChangeHandler implements ReplicatedStateListener {

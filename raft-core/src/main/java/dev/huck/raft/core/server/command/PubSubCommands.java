@@ -6,12 +6,10 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
-import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
-import dev.huck.raft.core.server.pubsub.SubscriptionRegistry.SubscriptionType;
+import dev.huck.raft.core.server.machine.SubscriptionType;
+import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +32,7 @@ final class PubSubCommands {
         table.add(
                 CommandSpec.of("publish", Arity.arity(2), PUBLISHING)
                         .help(
-                                "Sends a message to all subscribers of a channel, on every node. Returns how many of"
-                                        + " them are connected to this node.",
+                                "Sends a message to all subscribers of a channel, on every node. Returns their number.",
                                 "channel",
                                 "message"),
                 (client, command) -> publish(client, command, false));
@@ -44,32 +41,26 @@ final class PubSubCommands {
                         .keys(KeySpec.range(1, 1, 1).access("not_key"))
                         .help("Sends a message to the subscribers of a shard channel.", "shardchannel", "message"),
                 (client, command) -> publish(client, command, true));
-        table.container("pubsub", "Tells about subscriptions on this node.");
-        names(table, "channels", SubscriptionType.CHANNEL, "Returns the channels that have subscribers.");
-        names(table, "shardchannels", SubscriptionType.SHARD, "Returns the shard channels that have subscribers.");
-        count(
+        table.container("pubsub", "Tells about subscriptions in the cluster.");
+        query(table, "channels", Arity.arity(1, 2), "Returns the channels that have subscribers.", "[pattern]");
+        query(table, "shardchannels", Arity.arity(1, 2), "Returns the shard channels that have subscribers.", "[pattern]");
+        query(
                 table,
                 "numsub",
-                SubscriptionType.CHANNEL,
-                "Returns how many subscribers each channel has, without patterns.");
-        count(table, "shardnumsub", SubscriptionType.SHARD, "Returns how many subscribers each shard channel has.");
-        table.add(
-                CommandSpec.of("pubsub|numpat", Arity.arity(1), "pubsub", "loading", "stale")
-                        .help("Returns how many patterns clients subscribe to."),
-                (client, command) -> client.answerOnMachineThread(
-                        reply -> reply.integer(subscriptions(client)
-                                .names(SubscriptionType.PATTERN)
-                                .size()),
-                        command));
+                Arity.atLeast(1),
+                "Returns how many subscribers each channel has, without patterns.",
+                "[channel ...]");
+        query(
+                table,
+                "shardnumsub",
+                Arity.atLeast(1),
+                "Returns how many subscribers each shard channel has.",
+                "[channel ...]");
+        query(table, "numpat", Arity.arity(1), "Returns how many patterns clients subscribe to.");
         table.add(
                 CommandSpec.of("monitor", Arity.arity(0), "admin", "noscript", "loading", "stale")
                         .help("Shows every command that this node's clients send."),
-                (client, command) -> client.changeSubscriptions(
-                        (pushed, to) -> {
-                            to.ok();
-                            pushed.monitor();
-                        },
-                        command));
+                (client, command) -> client.changeSubscriptions(ClientSubscriptions::monitor, command));
     }
 
     private static void subscribe(
@@ -85,22 +76,22 @@ final class PubSubCommands {
                         .keys(names)
                         .help("Receives " + help + " from now on.", what + " ..."),
                 (client, command) -> {
-                    List<ByteBuffer> wanted = names(command, 0);
-                    client.changeSubscriptions((pushed, to) -> pushed.subscribe(kind, wanted, to), command);
+                    List<ByteBuffer> wanted = names(command);
+                    client.changeSubscriptions(own -> own.subscribe(kind, wanted), command);
                 });
         table.add(
                 CommandSpec.of(prefix + "unsubscribe", Arity.atLeast(0), SUBSCRIBING)
                         .keys(names)
                         .help("No longer receives " + help + ".", "[" + what + " ...]"),
                 (client, command) -> {
-                    List<ByteBuffer> wanted = names(command, 0);
-                    client.changeSubscriptions((pushed, to) -> pushed.unsubscribe(kind, wanted, to), command);
+                    List<ByteBuffer> wanted = names(command);
+                    client.changeSubscriptions(own -> own.unsubscribe(kind, wanted), command);
                 });
     }
 
-    private static List<ByteBuffer> names(Command command, int from) {
+    private static List<ByteBuffer> names(Command command) {
         List<ByteBuffer> names = new ArrayList<>();
-        for (int i = from; i < command.count(); i++) {
+        for (int i = 0; i < command.count(); i++) {
             names.add(ByteBuffer.wrap(command.bytes(i)));
         }
         return names;
@@ -114,42 +105,19 @@ final class PubSubCommands {
         client.write(InternalLogCommands.publish(command.bytes(0), command.bytes(1), sharded));
     }
 
-    private static SubscriptionRegistry subscriptions(ClientHandler client) {
-        return client.context().pubSub().subscriptions();
-    }
-
-    private static void names(
-            CommandRegistry.Builder<BuiltInCommandHandler> table, String name, SubscriptionType kind, String help) {
+    private static void query(
+            CommandRegistry.Builder<BuiltInCommandHandler> table,
+            String name,
+            Arity arity,
+            String help,
+            String... arguments) {
         table.add(
-                CommandSpec.of("pubsub|" + name, Arity.arity(1, 2), "pubsub", "loading", "stale")
-                        .help(help, "[pattern]"),
-                (client, command) -> client.answerOnMachineThread(
-                        reply -> {
-                            Glob wanted = new Glob(command.count() > 1 ? command.bytes(1) : new byte[] {'*'});
-                            List<ByteBuffer> found = subscriptions(client).names(kind).stream()
-                                    .filter(each -> wanted.matches(SubscriptionRegistry.bytes(each)))
-                                    .toList();
-                            reply.array(found.size());
-                            found.forEach(each -> reply.bulk(SubscriptionRegistry.bytes(each)));
-                        },
+                CommandSpec.of("pubsub|" + name, arity, "pubsub", "loading", "stale")
+                        .help(help, arguments),
+                (client, command) -> client.answerLater(
+                        () -> client.runner()
+                                .latestSubscriberCounts()
+                                .thenApply(counts -> reply -> counts.get().answerPubSub(command, reply)),
                         command));
-    }
-
-    private static void count(
-            CommandRegistry.Builder<BuiltInCommandHandler> table, String name, SubscriptionType kind, String help) {
-        table.add(
-                CommandSpec.of("pubsub|" + name, Arity.atLeast(1), "pubsub", "loading", "stale")
-                        .help(help, "[channel ...]"),
-                (client, command) -> client.answerOnMachineThread(
-                        reply -> count(subscriptions(client), kind, names(command, 1), reply), command));
-    }
-
-    private static void count(
-            SubscriptionRegistry subscriptions, SubscriptionType kind, List<ByteBuffer> names, Reply reply) {
-        reply.array(2 * names.size());
-        for (ByteBuffer name : names) {
-            reply.bulk(SubscriptionRegistry.bytes(name));
-            reply.integer(subscriptions.subscribers(kind, name));
-        }
     }
 }

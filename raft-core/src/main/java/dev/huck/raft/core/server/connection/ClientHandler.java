@@ -27,10 +27,10 @@ import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHandler
         implements Session, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
+    private static final Consumer<Reply> NO_REPLY = reply -> {};
+
     private final ClientConnection connection;
     private final SharedConnectionContext context;
     private final Replicator replicator;
@@ -400,8 +402,10 @@ public final class ClientHandler
         stopTracking();
         if (listens) {
             listens = false;
-            pipeline.enqueueMandatory(
-                    QueuedClientCommand.local(replies, sink -> subscriptions().unsubscribeAll()));
+            pipeline.enqueueMandatory(QueuedClientCommand.deferred(replies, () -> {
+                unsubscribe();
+                return runner.whenSubscribersCounted().thenApply(counted -> NO_REPLY);
+            }));
         }
     }
 
@@ -462,25 +466,41 @@ public final class ClientHandler
     }
 
     /**
-     * Queues a command that changes the connection's subscriptions. The task makes the change and writes one or more
-     * replies.
+     * Queues a command that changes the connection's subscriptions. The task makes the change, whose confirmations
+     * are sent once the cluster counts the change. The connection's later commands wait until then.
      */
-    public void changeSubscriptions(BiConsumer<ClientSubscriptions, ReplySink> task, Command command) {
+    public void changeSubscriptions(Consumer<ClientSubscriptions> task, Command command) {
         if (connection instanceof SingleReplyConnection) {
             error("ERR '" + command.name() + "' needs a connection to the node's port");
             return;
         }
         listens = true;
         pendingSubscriptionChanges.incrementAndGet();
-        boolean taken = pipeline.enqueue(
-                QueuedClientCommand.local(replies, sink -> {
-                    task.accept(subscriptions(), sink);
-                    pendingSubscriptionChanges.decrementAndGet();
-                }),
-                command);
-        if (!taken) {
+        QueuedClientCommand change = QueuedClientCommand.deferred(replies, () -> runSubscriptionChange(task));
+        change.changesSubscriptions = true;
+        if (!pipeline.enqueuePrepared(change, command)) {
             pendingSubscriptionChanges.decrementAndGet();
         }
+    }
+
+    /** Runs the subscription command at the head of the queue. State machine thread only. */
+    private CompletionStage<Consumer<Reply>> runSubscriptionChange(Consumer<ClientSubscriptions> task) {
+        if (replies.isClosed()) {
+            return CompletableFuture.completedFuture(NO_REPLY);
+        }
+        ClientSubscriptions own = subscriptions();
+        own.holdMessages();
+        task.accept(own);
+        pendingSubscriptionChanges.decrementAndGet();
+        // Of pipelined changes only the last one waits, so that they share log entries.
+        QueuedClientCommand next = Objects.requireNonNull(replies.queue.head()).next;
+        if (next != null && next.changesSubscriptions && own.canHoldMore()) {
+            return CompletableFuture.completedFuture(NO_REPLY);
+        }
+        return runner.whenSubscribersCounted().thenApply(counted -> {
+            own.releaseMessages();
+            return NO_REPLY;
+        });
     }
 
     /** Returns the subscriptions of this connection. State machine thread only. */

@@ -85,12 +85,14 @@ final class CommandPipeline {
         callCounter = counter;
     }
 
-    /** Adds a command that has to be prepared first. Later commands wait until it is answered. */
-    void enqueuePrepared(QueuedClientCommand operation, Command command) {
+    /** Adds a local operation, such as a preparation, that later commands wait for. Returns whether it was added. */
+    boolean enqueuePrepared(QueuedClientCommand operation, Command command) {
         holdBack(operation, true);
-        if (enqueue(operation, command) && operation.holdsBackLater) {
+        boolean isAdded = enqueue(operation, command);
+        if (isAdded && operation.holdsBackLater) {
             forReplicator.add(operation);
         }
+        return isAdded;
     }
 
     /** Adds a small operation that must not be rejected, and before which no later command may run. */

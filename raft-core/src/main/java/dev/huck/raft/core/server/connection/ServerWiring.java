@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.Replicator;
@@ -46,6 +47,7 @@ public final class ServerWiring implements ConnectedClients {
             Supplier<? extends Machine> machines,
             SnapshotStore snapshots,
             Replicator replicator,
+            ClusterAdmin cluster,
             StateDigestChannel digestChannel,
             BuiltInCommandTable commands,
             ClientCounters counters) {
@@ -57,6 +59,7 @@ public final class ServerWiring implements ConnectedClients {
         PubSubService pubSub = new PubSubService(this::execute);
         this.context = new SharedConnectionContext(
                 replicator,
+                cluster,
                 commands,
                 state,
                 authenticator,
@@ -78,6 +81,7 @@ public final class ServerWiring implements ConnectedClients {
                 users,
                 authenticator,
                 pubSub,
+                cluster::isUnresponsive,
                 command -> commands.lookUp(command).spec());
         this.runner = new StateMachineRunner(env, options, state, snapshots, shared, this);
         state.observer().reportTo(counters, this::specOf, this::monitorScript);

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
@@ -14,6 +15,7 @@ import java.util.function.LongSupplier;
  * The objects that all connections of a node share.
  *
  * @param replicator receives the commands that need the log or the leader
+ * @param cluster knows the other members
  * @param commands the commands that the node answers itself
  * @param current provides the current state machine instance, which routes all other commands
  * @param authenticator authenticates clients
@@ -28,6 +30,7 @@ import java.util.function.LongSupplier;
  */
 public record SharedConnectionContext(
         Replicator replicator,
+        ClusterAdmin cluster,
         BuiltInCommandTable commands,
         CurrentStateMachineHolder current,
         Authenticator authenticator,

@@ -94,8 +94,8 @@ public final class ForwardedWriteTracker {
 
     /**
      * Whether this node answers a forwarded write when it applies the write, even if the leader's reply arrives
-     * earlier. This makes {@code PUBLISH} count this node's subscribers, and makes a change of a user or setting
-     * visible on the client's own node before the reply.
+     * earlier. So this node's subscribers have a published message, and a changed user or setting is in effect here,
+     * before the reply. While a member lacks replicated counts, {@code PUBLISH} also counts this node's subscribers.
      */
     public static boolean isAnsweredLocally(QueuedClientCommand write) {
         Command command = write.command;

@@ -52,6 +52,7 @@ public final class AppliedWriteContext implements WriteContext {
     private final ArrayDeque<WakeSignal> signals = new ArrayDeque<>();
     private final ArrayDeque<PublishedMessage> messages = new ArrayDeque<>();
     private final ToIntFunction<PublishedMessage> subscribers;
+    private final Supplier<SubscriberCountTable> clusterCounts;
     private final @Nullable ApplyTimeAclChecker permissions;
 
     /**
@@ -66,16 +67,21 @@ public final class AppliedWriteContext implements WriteContext {
 
     /** Creates a context for a state machine without subscribers or users. */
     public AppliedWriteContext() {
-        this(message -> 0, null);
+        this(message -> 0, SubscriberCountTable::new, null);
     }
 
     /**
      * Creates a context for a running node.
      *
      * @param subscribers counts this node's subscribers that will receive a message
+     * @param clusterCounts returns the replicated numbers of subscribers
      * @param permissions checks ACL permissions; null if there are no users
      */
-    public AppliedWriteContext(ToIntFunction<PublishedMessage> subscribers, @Nullable ApplyTimeAclChecker permissions) {
+    public AppliedWriteContext(
+            ToIntFunction<PublishedMessage> subscribers,
+            Supplier<SubscriberCountTable> clusterCounts,
+            @Nullable ApplyTimeAclChecker permissions) {
+        this.clusterCounts = clusterCounts;
         this.permissions = permissions;
         this.subscribers = subscribers;
     }
@@ -290,10 +296,28 @@ public final class AppliedWriteContext implements WriteContext {
     private void publish(PublishedMessage sent, Reply reply) {
         publish(sent);
         if (isBlockingAllowed && reply instanceof ExactlyOneReplyGuard guard) {
-            guard.nodeLocalInteger(subscribers.applyAsInt(sent));
+            guard.nodeLocalInteger(receivers(sent));
         } else {
-            // A session stores this reply on all nodes for retries, so it must not depend on the node.
-            reply.integer(0);
+            // A session or a script may store this reply, so it must not depend on the node.
+            reply.integer(clusterCounts.get().receivers(sent.channel, sent.isSharded));
+        }
+    }
+
+    /** Counts the receivers of a message in the cluster, or on this node while a member lacks replicated counts. */
+    int receivers(PublishedMessage message) {
+        SubscriberCountTable counts = clusterCounts.get();
+        return counts.isEnabled()
+                ? counts.receivers(message.channel, message.isSharded)
+                : subscribers.applyAsInt(message);
+    }
+
+    @Override
+    public void answerPubSub(Command pubsub, Reply reply) {
+        SubscriberCountTable counts = clusterCounts.get();
+        if (counts.isEnabled()) {
+            counts.answerPubSub(pubsub, reply);
+        } else {
+            WriteContext.super.answerPubSub(pubsub, reply);
         }
     }
 

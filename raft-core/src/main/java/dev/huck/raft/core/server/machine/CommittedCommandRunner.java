@@ -29,13 +29,13 @@ public final class CommittedCommandRunner {
         this.permissions = permissions;
         this.state = state;
         this.executor = executor;
-        this.engineCommands = new InternalLogCommands(executor, subscribers);
+        this.engineCommands = new InternalLogCommands(executor);
         this.subscribers = subscribers;
     }
 
     /** Creates the context for the commands that this runner executes. */
     public AppliedWriteContext newContext() {
-        return new AppliedWriteContext(subscribers, permissions);
+        return new AppliedWriteContext(subscribers, state::subscriberCounts, permissions);
     }
 
     /** Returns the reply writer for commands whose client is not connected to this node. */

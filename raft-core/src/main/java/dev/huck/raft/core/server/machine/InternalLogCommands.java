@@ -20,13 +20,13 @@ import dev.huck.raft.core.server.session.SessionTable.RepeatReply;
 import dev.huck.raft.core.server.session.SessionTable.SessionVerdict;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages, ACL changes,
- * and the cancellation of blocked commands. A duplicate session command is detected here, at apply time, because the
- * node that proposed the retry may not know about the original. State machine thread only.
+ * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages and
+ * subscriber counts, ACL changes, and the cancellation of blocked commands. A duplicate session command is detected
+ * here, at apply time, because the node that proposed the retry may not know about the original. State machine thread
+ * only.
  */
 public final class InternalLogCommands {
     /** The name of the state machine's write command that carries a {@code CONFIG SET} of one of its settings. */
@@ -39,7 +39,6 @@ public final class InternalLogCommands {
     public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
 
     private final WriteExecutor executor;
-    private final ToIntFunction<PublishedMessage> subscribers;
     private final ReplyCodec recorded = new ReplyCodec();
     private final ExactlyOneReplyGuard recording = new ExactlyOneReplyGuard(this::recordInternalError);
 
@@ -47,11 +46,9 @@ public final class InternalLogCommands {
      * Creates the executor of internal commands.
      *
      * @param executor runs the state machine's commands that are wrapped in a session
-     * @param subscribers counts this node's subscribers that will receive a message
      */
-    public InternalLogCommands(WriteExecutor executor, ToIntFunction<PublishedMessage> subscribers) {
+    public InternalLogCommands(WriteExecutor executor) {
         this.executor = executor;
-        this.subscribers = subscribers;
     }
 
     /** Returns the internal command that cancels a blocked command whose client has disconnected. */
@@ -168,7 +165,9 @@ public final class InternalLogCommands {
                 PublishedMessage message =
                         new PublishedMessage(command.bytes(1), command.bytes(2), command.is(0, "spublish"));
                 context.publish(message);
-                reply.nodeLocalInteger(subscribers.applyAsInt(message));
+                reply.nodeLocalInteger(context.receivers(message));
+            } else if (SubscriberCountTable.isChange(command)) {
+                reply.integer(state.subscriberCounts().apply(command) ? 1 : 0);
             } else if (isUserChange(command)) {
                 users(command, state, reply);
             } else if (FailedStepCommand.decode(command) != null) {

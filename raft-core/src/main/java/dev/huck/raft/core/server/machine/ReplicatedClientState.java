@@ -8,33 +8,42 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /**
- * The replicated state about clients: ACL users, sessions and blocked commands. In a snapshot, it precedes the
- * application's state.
+ * The replicated state about clients: ACL users, sessions, blocked commands and subscriber counts. In a snapshot, it
+ * precedes the application's state.
  *
  * @param sessions the sessions for exactly-once execution
  * @param blockedCommands the blocked commands
  * @param users the ACL users
+ * @param subscriberCounts the numbers of pub/sub subscribers
  */
 public record ReplicatedClientState(
-        SessionTable sessions, BlockedCommandTable blockedCommands, AppliedAclUserTable users) {
+        SessionTable sessions,
+        BlockedCommandTable blockedCommands,
+        AppliedAclUserTable users,
+        SubscriberCountTable subscriberCounts) {
 
     /** Creates an empty state. */
     public ReplicatedClientState() {
         this(new SessionTable(), new BlockedCommandTable());
     }
 
-    /** Creates a state without ACL users. */
+    /** Creates a state without ACL users or subscribers. */
     public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
-        this(sessions, blockedCommands, new AppliedAclUserTable(AclUserTable.EMPTY));
+        this(sessions, blockedCommands, new AppliedAclUserTable(AclUserTable.EMPTY), new SubscriberCountTable());
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
     public record ClientStateSnapshot(
-            SessionTableSnapshot sessions, List<BlockedCommand> blockedCommands, AclUserTable users) {
-        /** Writes the users, the blocked commands and the sessions, in this order. */
+            SessionTableSnapshot sessions,
+            List<BlockedCommand> blockedCommands,
+            AclUserTable users,
+            Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts) {
+        /** Writes the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
+            SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);
             BlockedCommandTable.write(blockedCommands, out);
             sessions.writeTo(out);
@@ -42,7 +51,8 @@ public record ReplicatedClientState(
     }
 
     public ClientStateSnapshot capture() {
-        return new ClientStateSnapshot(sessions.capture(), blockedCommands.capture(), users.get());
+        return new ClientStateSnapshot(
+                sessions.capture(), blockedCommands.capture(), users.get(), subscriberCounts.capture());
     }
 
     /**
@@ -53,6 +63,11 @@ public record ReplicatedClientState(
      */
     public static ReplicatedClientState read(DataInput in) throws IOException {
         byte format = in.readByte();
+        SubscriberCountTable subscriberCounts = new SubscriberCountTable();
+        if (format == SubscriberCountTable.FORMAT) {
+            subscriberCounts = SubscriberCountTable.read(in);
+            format = in.readByte();
+        }
         AclUserTable users = AclUserTable.EMPTY;
         if (format == AclUserTable.FORMAT) {
             users = AclUserTable.read(in);
@@ -64,6 +79,6 @@ public record ReplicatedClientState(
             format = in.readByte();
         }
         return new ReplicatedClientState(
-                SessionTable.read(format, in), blockedCommands, new AppliedAclUserTable(users));
+                SessionTable.read(format, in), blockedCommands, new AppliedAclUserTable(users), subscriberCounts);
     }
 }

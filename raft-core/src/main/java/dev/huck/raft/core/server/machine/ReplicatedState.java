@@ -191,6 +191,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return clients.blockedCommands();
     }
 
+    /** Returns the replicated numbers of pub/sub subscribers. */
+    public SubscriberCountTable subscriberCounts() {
+        return clients.subscriberCounts();
+    }
+
     /** Returns the replicated ACL users. */
     public AclUserTable users() {
         return clients.users().get();
@@ -262,6 +267,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     public void configured(Configuration to) {
         configuration = to;
         allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
+        subscriberCounts().onConfiguration(to);
     }
 
     /**
@@ -336,8 +342,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
             Machine fresh, LogPosition position, long nanos, Configuration at, ReplicatedClientState with) {
         stamp = 0;
         applied(position.index(), position.term(), nanos);
-        configured(at);
         clients = with;
+        configured(at);
         machine = fresh;
         epoch++;
         outOfServiceError = null;

@@ -4,15 +4,17 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
-import dev.huck.raft.core.server.pubsub.SubscriptionRegistry.SubscriptionType;
+import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pub/sub subscriptions and the {@code MONITOR} status of one connection, and the messages pushed to it. While the
@@ -24,6 +26,12 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
      * subscribers.
      */
     private static final int OVERHEAD = 400;
+
+    /** When the held messages exceed this many bytes, they are sent although the cluster may not count the client. */
+    private static final long MAX_HELD_BYTES = 1 << 20;
+
+    /** The memory of a held message apart from its content, in bytes. */
+    private static final int HELD_OVERHEAD = 64;
 
     private final ReplyQueue replies;
     private final MessageSender sender;
@@ -41,6 +49,11 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     public record Counts(int channels, int patterns, int shardChannels, boolean monitors) {
         public static final Counts NONE = new Counts(0, 0, 0, false);
     }
+
+    /** The confirmations and later messages that wait until the cluster counts a change; null if nothing waits. */
+    private @Nullable List<Consumer<ReplySink>> held;
+
+    private long heldBytes;
 
     /** Writes to a connection between its replies. */
     public interface MessageSender {
@@ -67,7 +80,7 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
      * Subscribes to channels or patterns and confirms each subscription. If the budget has no memory for all of them,
      * no subscription is added.
      */
-    public void subscribe(SubscriptionType kind, List<ByteBuffer> wanted, ReplySink to) {
+    public void subscribe(SubscriptionType kind, List<ByteBuffer> wanted) {
         long more = wanted.stream()
                 .distinct()
                 .filter(name -> !of(kind).contains(name))
@@ -75,15 +88,15 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
                 .sum();
         if (!charge(chargedBytes + more)) {
             charge(chargedBytes - more);
-            to.error("BUSY this node has no memory for more subscriptions; nothing was done. Unsubscribe from some, use"
-                    + " a pattern, or raise --memory-budget");
+            push(to -> to.error("BUSY this node has no memory for more subscriptions; nothing was done. Unsubscribe"
+                    + " from some, use a pattern, or raise --memory-budget"));
             return;
         }
         for (ByteBuffer name : wanted) {
             if (of(kind).add(name)) {
                 subscriptions.add(kind, name, this);
             }
-            confirm(kind.subscribed, kind, name, to);
+            confirm(kind.subscribed, kind, name);
         }
         changed();
     }
@@ -92,20 +105,17 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
      * Unsubscribes from the given channels or patterns, or from all of this type if the list is empty, and confirms
      * each removal.
      */
-    public void unsubscribe(SubscriptionType kind, List<ByteBuffer> wanted, ReplySink to) {
+    public void unsubscribe(SubscriptionType kind, List<ByteBuffer> wanted) {
         List<ByteBuffer> leaving = wanted.isEmpty() ? List.copyOf(of(kind)) : wanted;
         for (ByteBuffer name : leaving) {
             if (of(kind).remove(name)) {
                 subscriptions.remove(kind, name, this);
                 charge(chargedBytes - size(kind, name));
             }
-            confirm(kind.unsubscribed, kind, name, to);
+            confirm(kind.unsubscribed, kind, name);
         }
         if (leaving.isEmpty()) {
-            to.push(3);
-            to.text(kind.unsubscribed);
-            to.nil();
-            to.integer(count(kind));
+            confirm(kind.unsubscribed, kind, null);
         }
         changed();
     }
@@ -122,11 +132,18 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         return budget.accountRetained(before, bytes);
     }
 
-    private void confirm(String what, SubscriptionType kind, ByteBuffer name, ReplySink to) {
-        to.push(3);
-        to.text(what);
-        to.bulk(SubscriptionRegistry.bytes(name));
-        to.integer(count(kind));
+    private void confirm(String what, SubscriptionType kind, @Nullable ByteBuffer name) {
+        int count = count(kind);
+        push(to -> {
+            to.push(3);
+            to.text(what);
+            if (name == null) {
+                to.nil();
+            } else {
+                to.bulk(SubscriptionRegistry.bytes(name));
+            }
+            to.integer(count);
+        });
     }
 
     /** Returns the subscription count for a confirmation. Channels and patterns are counted together, as in Redis. */
@@ -161,6 +178,7 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
 
     /** Makes the connection receive a {@code MONITOR} line for each command of this node's clients. */
     public void monitor() {
+        push(ReplySink::ok);
         monitors = true;
         subscriptions.addMonitor(this);
         changed();
@@ -187,6 +205,12 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
             }
             to.bulk(message.content());
         });
+        if (held != null) {
+            heldBytes += message.channel().length + (long) message.content().length;
+            if (!canHoldMore()) {
+                releaseMessages();
+            }
+        }
     }
 
     @Override
@@ -200,6 +224,34 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     }
 
     private void push(Consumer<ReplySink> message) {
-        sender.push(replies, message);
+        if (held == null) {
+            sender.push(replies, message);
+        } else {
+            held.add(message);
+            heldBytes += HELD_OVERHEAD;
+        }
+    }
+
+    /**
+     * Holds confirmations and messages back until {@link #releaseMessages}. A subscription receives messages from the
+     * start, because the cluster may count it before this node can confirm it.
+     */
+    public void holdMessages() {
+        if (held == null) {
+            held = new ArrayList<>();
+        }
+    }
+
+    /** Whether the held confirmations and messages are within their limit. */
+    public boolean canHoldMore() {
+        return heldBytes < MAX_HELD_BYTES;
+    }
+
+    /** Sends the held confirmations and messages, in order. */
+    public void releaseMessages() {
+        List<Consumer<ReplySink>> released = held == null ? List.of() : held;
+        held = null;
+        heldBytes = 0;
+        released.forEach(this::push);
     }
 }

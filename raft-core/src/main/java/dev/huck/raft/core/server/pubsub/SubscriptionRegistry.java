@@ -4,6 +4,9 @@ import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.SubscriberCounts;
+import dev.huck.raft.core.server.machine.SubscriptionKey;
+import dev.huck.raft.core.server.machine.SubscriptionType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,28 +28,8 @@ import org.slf4j.LoggerFactory;
  * The registry of this node's pub/sub subscribers and {@code MONITOR} clients. Published messages are in the log, so
  * all nodes deliver them in the same order. State machine thread only.
  */
-public final class SubscriptionRegistry {
+public final class SubscriptionRegistry implements SubscriberCounts {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-
-    /** The types of subscription. Each type has its own namespace. */
-    public enum SubscriptionType {
-        /** A subscription to a channel. */
-        CHANNEL("subscribe", "message"),
-        /** A subscription to all channels whose names match a pattern. */
-        PATTERN("psubscribe", "pmessage"),
-        /** A subscription to a Redis Cluster shard channel. Huck has one shard. */
-        SHARD("ssubscribe", "smessage");
-
-        public final String subscribed;
-        public final String unsubscribed;
-        public final String message;
-
-        SubscriptionType(String subscribed, String message) {
-            this.subscribed = subscribed;
-            this.unsubscribed = subscribed.replace("sub", "unsub");
-            this.message = message;
-        }
-    }
 
     /**
      * The master name by which Redis Sentinel clients ask for this cluster's leader. It is the name in Sentinel's
@@ -89,10 +72,17 @@ public final class SubscriptionRegistry {
 
     private int publishedInEntry;
 
+    private Consumer<SubscriptionKey> onCountChanged = key -> {};
+
     public SubscriptionRegistry() {
         for (SubscriptionType kind : SubscriptionType.values()) {
             all.put(kind, new LinkedHashMap<>());
         }
+    }
+
+    /** Sets the listener that is called after the number of subscribers of a channel or pattern has changed. */
+    void onCountChanged(Consumer<SubscriptionKey> listener) {
+        onCountChanged = listener;
     }
 
     /** Returns a copy of the bytes of a channel name or pattern. */
@@ -111,6 +101,7 @@ public final class SubscriptionRegistry {
         if (kind == SubscriptionType.PATTERN) {
             patterns.computeIfAbsent(name, none -> new Glob(bytes(name)));
         }
+        onCountChanged.accept(new SubscriptionKey(kind, name));
     }
 
     public void remove(SubscriptionType kind, ByteBuffer name, Subscriber subscriber) {
@@ -121,6 +112,7 @@ public final class SubscriptionRegistry {
                 patterns.remove(name);
             }
         }
+        onCountChanged.accept(new SubscriptionKey(kind, name));
     }
 
     public void addListener(ByteBuffer channel, MessageListener listener) {
@@ -231,12 +223,12 @@ public final class SubscriptionRegistry {
         return count[0];
     }
 
-    /** Returns the number of subscribers of exactly this channel or pattern. */
+    @Override
     public int subscribers(SubscriptionType kind, ByteBuffer name) {
         return of(kind).getOrDefault(name, Set.of()).size();
     }
 
-    /** Returns all channels or patterns that have subscribers. */
+    @Override
     public Collection<ByteBuffer> names(SubscriptionType kind) {
         return new ArrayList<>(of(kind).keySet());
     }

@@ -209,6 +209,9 @@ public final class QueuedClientCommand implements ClientRequest {
      */
     public boolean holdsBackLater;
 
+    /** Whether this operation subscribes or unsubscribes. Set before the operation is queued. */
+    public boolean changesSubscriptions;
+
     /** Whether a tick has been written to the log for this read. State machine thread only. */
     public boolean hasTicked;
 

@@ -103,7 +103,8 @@ class PubSubTest {
 
     @Test
     void messagesLoggedBeforeStartupAreNotDelivered() throws IOException {
-        shell.machines.start(2);
+        shell.machines.start(3);
+        shell.configure(3);
         TestClient guest = shell.connect().send("subscribe news");
         received(guest);
         shell.commit("raft publish news old");
