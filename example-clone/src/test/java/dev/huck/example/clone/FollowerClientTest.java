@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests that a client of a follower sees the subscribers, settings and statistics of that follower, as on a single
- * server.
+ * Tests that a client of a follower gets messages, and sees the settings and statistics of that follower, as on a
+ * single server.
  */
 class FollowerClientTest {
     private static final int TIMES = 30;
@@ -36,17 +36,6 @@ class FollowerClientTest {
     private RespTestClient connect() throws IOException {
         return new RespTestClient(
                 Integer.parseInt(CLUSTER.node(follower).address().split(":")[1]));
-    }
-
-    @Test
-    void publishCountsTheSubscribersOfTheClientsNode() throws IOException {
-        try (RespTestClient subscriber = connect();
-                RespTestClient client = connect()) {
-            subscriber.call("SUBSCRIBE", "news");
-            for (int i = 0; i < TIMES; i++) {
-                assertEquals(1L, client.call("PUBLISH", "news", i));
-            }
-        }
     }
 
     @Test

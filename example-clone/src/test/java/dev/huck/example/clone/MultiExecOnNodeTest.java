@@ -86,7 +86,7 @@ class MultiExecOnNodeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "INFO",
+                "ROLE",
                 "CLIENT GETNAME",
                 "CLIENT FOO",
                 "CLIENT",

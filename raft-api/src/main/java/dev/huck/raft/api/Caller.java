@@ -1,5 +1,8 @@
 package dev.huck.raft.api;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +142,17 @@ public interface Caller {
      * @param write the write command; passed to {@link Machine#command} before this method returns
      */
     default void propose(Command write) {}
+
+    /**
+     * Runs {@code INFO} on the client's node, so that a state machine can put the text into a command for the log. May
+     * be called during a {@linkplain Applier#prepare preparation}. The client's permissions are not checked.
+     *
+     * @param sections the arguments of {@code INFO}
+     * @return completed with the node's reply; by default with an error
+     */
+    default CompletionStage<Result> info(List<String> sections) {
+        return CompletableFuture.completedFuture(new Result.Error("ERR INFO needs a client's connection"));
+    }
 
     /**
      * The object that the state machine has attached to this connection, such as the queued commands of a transaction.

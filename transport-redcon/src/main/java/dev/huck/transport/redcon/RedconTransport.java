@@ -1,5 +1,6 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
@@ -354,6 +355,11 @@ final class RedconTransport implements Transport {
     @Override
     public void leaveClients() {
         clients.disconnectWhenAnswered();
+    }
+
+    @Override
+    public String answerPeer(Command command) {
+        return commands.answerPeer(command);
     }
 
     @Override

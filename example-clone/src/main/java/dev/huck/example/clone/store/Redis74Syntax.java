@@ -133,6 +133,11 @@ public final class Redis74Syntax {
                 || (command.name().equals("latency") && command.count() > 0 && command.is(0, "histogram"));
     }
 
+    /** Whether the node had the command before, but scripts and transactions did not. */
+    public static boolean isNewInLogEntry(Command command) {
+        return command.name().equals("info") || command.name().equals("pubsub");
+    }
+
     /** Whether the command existed before, but did not take this many arguments. */
     public static boolean hasNewArity(Command command) {
         return switch (command.name()) {
@@ -143,7 +148,7 @@ public final class Redis74Syntax {
 
     /** Returns the error of the earlier command versions if the command needs the new version, and otherwise null. */
     public static @Nullable CommandException earlierError(Command command) {
-        if (isNewCommand(command)) {
+        if (isNewCommand(command) || isNewInLogEntry(command)) {
             return CommandException.unknown(command);
         }
         if (hasNewArity(command)) {

@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.MemberInfo;
@@ -11,6 +12,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
@@ -191,6 +194,25 @@ final class RatisClusterAdmin implements ClusterAdmin {
                 .mapToLong(info -> info.getCommitIndex() + 1)
                 .findFirst()
                 .orElse(-1);
+    }
+
+    @Override
+    public CompletionStage<List<String>> askPeerTransports(Command command) {
+        RatisComponents wired = parts;
+        if (wired == null || wired.agreed().configuration().protocol() < TransportMessage.MIN_PROTOCOL) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        List<CompletableFuture<List<String>>> answers = wired.ratis().members().stream()
+                .filter(member -> !member.getId().equals(folder.name().peerId()))
+                .map(member -> wired.ratis()
+                        .askTransport(member, command)
+                        .thenApply(answer -> List.of(answer))
+                        .orTimeout(PEER_TRANSPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                        .exceptionally(failure -> List.of()))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all ->
+                        answers.stream().flatMap(each -> each.join().stream()).toList());
     }
 
     @Override

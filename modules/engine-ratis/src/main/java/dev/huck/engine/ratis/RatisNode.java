@@ -110,7 +110,8 @@ final class RatisNode extends AbstractNode {
         this.machine = clients.open(
                 replication, members, new NoOpStateDigestChannel(folder.name().store()));
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        RatisStateMachineAdapter applier = new RatisStateMachineAdapter(environment, snapshots, links, replication);
+        RatisStateMachineAdapter applier =
+                new RatisStateMachineAdapter(environment, snapshots, links, replication, transport);
         applier.setMachine(machine);
         this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier);
         this.changes = new RatisMembershipChanger(environment.newThread("members"), options, folder, ratis);

@@ -1,6 +1,7 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
@@ -338,6 +339,29 @@ final class RatisServer implements AutoCloseable {
             RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY_PEER_ID);
             return reply.getMessage().getContent().toStringUtf8();
         }
+    }
+
+    /** Has another member's transport answer a command. */
+    CompletableFuture<String> askTransport(RaftPeer member, Command command) {
+        Division division = division().orElse(null);
+        if (division == null) {
+            return CompletableFuture.failedFuture(new IOException("this node belongs to no cluster"));
+        }
+        RaftClientRequest.Type staleRead = RaftClientRequest.staleReadRequestType(0);
+        RaftClientRequest request = request(division, member.getId(), callIds.incrementAndGet(), staleRead)
+                .setMessage(RatisTransportRequest.encode(command))
+                .build();
+        peerRpc.addRaftPeers(List.of(member));
+        return peerRpc.sendRequestAsyncUnordered(request)
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        peerRpc.handleException(member.getId(), failure, true);
+                    }
+                })
+                .thenCompose(reply -> reply.isSuccess()
+                        ? CompletableFuture.completedFuture(
+                                reply.getMessage().getContent().toStringUtf8())
+                        : CompletableFuture.failedFuture(new IOException("not answered", reply.getException())));
     }
 
     private RaftClient clientForAddress(RaftGroupId groupId, String address) {

@@ -2,8 +2,10 @@ package dev.huck.engine.ratis;
 
 import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -47,6 +49,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private final RatisSnapshotStorage snapshots;
     private final SnapshotStore files;
     private final LogListener events;
+    private final Transport transport;
     private @Nullable ReplicatedMachine machine;
     /** The last entry that was passed to the state machine. Guarded by the lock. */
     private LogPosition lastDelivered = LogPosition.START;
@@ -88,7 +91,12 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     RatisStateMachineAdapter(
-            NodeEnvironment environment, SnapshotStore files, RatisSnapshotStorage snapshots, LogListener events) {
+            NodeEnvironment environment,
+            SnapshotStore files,
+            RatisSnapshotStorage snapshots,
+            LogListener events,
+            Transport transport) {
+        this.transport = transport;
         this.environment = environment;
         this.files = files;
         this.snapshots = snapshots;
@@ -215,11 +223,15 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     /**
-     * Handles invitations. They are sent as stale reads, the only requests that Ratis delivers to a node without
-     * consulting its cluster.
+     * Handles invitations and commands for the transport. They are sent as stale reads, the only requests that Ratis
+     * delivers to a node without consulting its cluster.
      */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long index) {
+        Command command = RatisTransportRequest.decode(request);
+        if (command != null) {
+            return CompletableFuture.completedFuture(Message.valueOf(transport.answerPeer(command)));
+        }
         String refusal = events.invited(
                 ClusterInvitationHandler.Invitation.parse(request.getContent().toStringUtf8()));
         return CompletableFuture.completedFuture(Message.valueOf(refusal));

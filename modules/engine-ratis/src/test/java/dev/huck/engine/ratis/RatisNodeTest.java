@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.RespTestClient;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
@@ -22,13 +23,16 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -77,6 +81,36 @@ class RatisNodeTest {
             assertEquals(2, sendCommand(node, "count"));
             assertEquals(3, sendCommand(node, "add"));
         }
+    }
+
+    @Test
+    @Tag("long")
+    void nodeCountsListsAndKillsTheClientsOfAnotherNode() throws Exception {
+        try (Node first = open(options("ratis", "a").build());
+                Node second = open(options("ratis", "b").join(first.address()).build());
+                RespTestClient client = connect(first);
+                RespTestClient subscriber = connect(second)) {
+            assertEquals(1, sendCommand(second, "add"));
+            Object id = subscriber.call("CLIENT", "ID");
+            subscriber.call("SUBSCRIBE", "news");
+            assertEquals(1L, client.call("PUBLISH", "news", "a"));
+            assertEquals(List.of("news", 1L), client.call("PUBSUB", "NUMSUB", "news"));
+            // The first request to another node may time out while the connection is being set up.
+            awaitTrue(() -> ((String) client.call("CLIENT", "LIST")).contains("id=" + id + " "));
+            assertEquals(1L, client.call("CLIENT", "KILL", "ID", id));
+            awaitTrue(() -> client.call("PUBLISH", "news", "b").equals(0L));
+        }
+    }
+
+    private static void awaitTrue(Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + RatisTestNodes.TIMEOUT.toNanos();
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() - end < 0, "the condition is still false");
+        }
+    }
+
+    private static RespTestClient connect(Node node) throws IOException {
+        return new RespTestClient(Integer.parseInt(node.address().split(":")[1]));
     }
 
     @Test

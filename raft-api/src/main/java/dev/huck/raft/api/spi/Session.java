@@ -1,7 +1,10 @@
 package dev.huck.raft.api.spi;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Redis;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,17 @@ public interface Session {
      * @param respond writes exactly one reply; runs on the calling thread or on the engine's thread
      */
     void reply(Consumer<ReplySink> respond);
+
+    /**
+     * Like {@link #reply}, but first has the other members' transports {@linkplain Transport#answerPeer answer} a
+     * command, such as {@code CLIENT LIST}. A member that does not answer within a short timeout is left out.
+     *
+     * @param command the command
+     * @param respond writes exactly one reply, given the members' answers; by default there are none
+     */
+    default void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        reply(sink -> respond.accept(List.of(), sink));
+    }
 
     /**
      * Whether the engine or the state machine has such a command. For transports that handle some commands specially.

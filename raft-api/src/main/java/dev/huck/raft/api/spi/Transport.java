@@ -1,5 +1,6 @@
 package dev.huck.raft.api.spi;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -109,6 +110,20 @@ public interface Transport extends AutoCloseable {
      */
     default Map<String, Long> statistics() {
         return Map.of();
+    }
+
+    /**
+     * Runs a command that another node's transport has passed to {@link Session#replyAfterAskingPeers}, for this node's
+     * clients. The other node has checked its client's permissions.
+     *
+     * <p><b>Threading.</b> May be called from any thread; never blocks. <b>On failure.</b> If this method throws, the
+     * other node gets no answer.
+     *
+     * @param command the command
+     * @return this node's part of the reply; empty by default
+     */
+    default String answerPeer(Command command) {
+        return "";
     }
 
     /**

@@ -1,10 +1,12 @@
 package dev.huck.raft.core.engine;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,9 @@ import java.util.concurrent.CompletionStage;
 public interface ClusterAdmin {
     /** The error message for an id or address that belongs to no member. */
     String UNKNOWN_PEER = "peer is unknown";
+
+    /** How long {@link #askPeerTransports} waits for a member. */
+    Duration PEER_TRANSPORT_TIMEOUT = Duration.ofMillis(500);
 
     /**
      * Changes the cluster's membership; see {@link dev.huck.raft.api.Node#changeMembers}.
@@ -114,6 +119,15 @@ public interface ClusterAdmin {
 
     /** Returns the address and self-reported state of every member, sorted by address, for {@code RAFTPEERS}. */
     CompletionStage<List<Map.Entry<String, String>>> peers();
+
+    /**
+     * Has the other members' transports {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
+     *
+     * @return the answers that arrive in time; none while a member speaks a protocol older than 4
+     */
+    default CompletionStage<List<String>> askPeerTransports(Command command) {
+        return CompletableFuture.completedFuture(List.of());
+    }
 
     /** Returns the name of a Raft role as the Go library Finn spells it in replies. */
     static String roleName(Role role) {

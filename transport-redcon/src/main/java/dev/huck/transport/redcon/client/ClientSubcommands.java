@@ -8,12 +8,14 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the {@code CLIENT} command and its subcommands. */
 final class ClientSubcommands {
@@ -50,7 +52,7 @@ final class ClientSubcommands {
                 spec("list", atLeast(1))
                         .flags("admin")
                         .help(
-                                "Returns details of connections.",
+                                "Returns details of the connections to all nodes.",
                                 "[TYPE NORMAL|MASTER|REPLICA|PUBSUB]",
                                 "[ID client-id ...]"),
                 this::list);
@@ -243,7 +245,24 @@ final class ClientSubcommands {
         }
     }
 
+    /** Runs another node's {@code CLIENT LIST} or {@code CLIENT KILL} for this node's clients. */
+    String answerPeer(Command command) {
+        if (command.is(0, "list")) {
+            return lines(command);
+        } else if (!command.is(0, "kill")) {
+            throw CommandException.unknownSubcommand(command);
+        }
+        List<RespConnection> toKill = toKill(null, command);
+        toKill.forEach(RespConnection::kill);
+        return Integer.toString(toKill.size());
+    }
+
     private void list(RespDispatcher dispatcher, Command command) {
+        String own = lines(command);
+        dispatcher.replyAfterAskingPeers(command, (others, reply) -> reply.verbatim(own + String.join("", others)));
+    }
+
+    private String lines(Command command) {
         Predicate<RespConnection> wanted = client -> true;
         if (command.count() == 3 && command.is(1, "type")) {
             wanted = ofType(command.string(2));
@@ -254,7 +273,7 @@ final class ClientSubcommands {
         }
         StringBuilder lines = new StringBuilder();
         clients.oldestFirst().stream().filter(wanted).forEach(client -> lines.append(line(client)));
-        dispatcher.reply(sink -> sink.verbatim(lines.toString()));
+        return lines.toString();
     }
 
     private static Predicate<RespConnection> ofType(String type) {
@@ -282,27 +301,43 @@ final class ClientSubcommands {
     }
 
     private void kill(RespDispatcher dispatcher, Command command) {
-        String address = command.string(1);
-        boolean byAddress = command.count() == 2;
-        Predicate<RespConnection> wanted =
-                byAddress ? client -> client.remote().equals(address) : killFilter(dispatcher, command);
-        List<RespConnection> toKill =
-                clients.oldestFirst().stream().filter(wanted).toList();
-        if (byAddress && toKill.isEmpty()) {
-            throw new CommandException("ERR No such client");
-        }
-        Consumer<ReplySink> respond = byAddress ? ReplySink::ok : sink -> sink.integer(toKill.size());
         RespConnection self = dispatcher.connection();
+        List<RespConnection> toKill = toKill(self, command);
         toKill.stream().filter(client -> client != self).forEach(RespConnection::kill);
+        BiConsumer<List<String>, Reply> respond = (others, reply) -> {
+            long killed = toKill.size()
+                    + others.stream()
+                            .filter(count -> !count.isEmpty())
+                            .mapToLong(Long::parseLong)
+                            .sum();
+            if (command.count() > 2) {
+                reply.integer(killed);
+            } else if (killed > 0) {
+                reply.ok();
+            } else {
+                reply.error("ERR No such client");
+            }
+        };
         if (toKill.contains(self)) {
-            dispatcher.end(respond);
+            dispatcher.endAfterAskingPeers(command, respond);
         } else {
-            dispatcher.reply(respond);
+            dispatcher.replyAfterAskingPeers(command, respond);
         }
     }
 
-    private static Predicate<RespConnection> killFilter(RespDispatcher dispatcher, Command command) {
-        RespConnection self = dispatcher.connection();
+    /**
+     * Returns this node's clients that match a {@code CLIENT KILL}.
+     *
+     * @param self the client that sent the command; null if that client is connected to another node
+     */
+    private List<RespConnection> toKill(@Nullable RespConnection self, Command command) {
+        String address = command.string(1);
+        Predicate<RespConnection> wanted =
+                command.count() == 2 ? client -> client.remote().equals(address) : killFilter(self, command);
+        return clients.oldestFirst().stream().filter(wanted).toList();
+    }
+
+    private static Predicate<RespConnection> killFilter(@Nullable RespConnection self, Command command) {
         boolean skipSelf = true;
         Predicate<RespConnection> wanted = client -> true;
         for (int i = 1; i < command.count(); i += 2) {

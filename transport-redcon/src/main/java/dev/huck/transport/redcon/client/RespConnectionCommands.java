@@ -39,6 +39,7 @@ public final class RespConnectionCommands {
     private final CommandRegistry<TransportCommandHandler> commands;
     private final HttpRequestGuard http = new HttpRequestGuard();
     private final BooleanSupplier isMaster;
+    private final ClientSubcommands clientSubcommands;
 
     /** Handles a command that the transport answers itself. */
     @FunctionalInterface
@@ -57,8 +58,14 @@ public final class RespConnectionCommands {
                 CommandRegistry.builder(respond -> (dispatcher, command) -> dispatcher.reply(respond::accept));
         table.group("connection", "@connection");
         declare(table);
-        new ClientSubcommands(clients, new StandaloneHint(options)).declare(table);
+        this.clientSubcommands = new ClientSubcommands(clients, new StandaloneHint(options));
+        clientSubcommands.declare(table);
         this.commands = table.build();
+    }
+
+    /** Runs another node's {@code CLIENT LIST} or {@code CLIENT KILL} for this node's clients. Thread-safe. */
+    public String answerPeer(Command command) {
+        return clientSubcommands.answerPeer(command);
     }
 
     private void declare(CommandRegistry.Builder<TransportCommandHandler> table) {

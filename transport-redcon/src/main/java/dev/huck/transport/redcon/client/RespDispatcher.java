@@ -2,9 +2,12 @@ package dev.huck.transport.redcon.client;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +158,18 @@ public final class RespDispatcher {
     void reply(Consumer<ReplySink> respond) {
         hasUnflushedCommands = true;
         session.reply(respond);
+    }
+
+    /** Answers the current command once the other nodes have run it for their clients. */
+    void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        hasUnflushedCommands = true;
+        session.replyAfterAskingPeers(command, respond);
+    }
+
+    /** Like {@link #replyAfterAskingPeers}, and then ends the connection as {@link #end} does. */
+    void endAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        replyAfterAskingPeers(command, respond);
+        end(sink -> {});
     }
 
     /** Unblocks another client, and answers the current command with the result. */

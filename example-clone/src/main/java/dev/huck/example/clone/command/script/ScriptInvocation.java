@@ -41,7 +41,6 @@ final class ScriptInvocation implements ScriptEngine.Run {
             "debug",
             "failover",
             "hello",
-            "info",
             "monitor",
             "psubscribe",
             "psync",
@@ -143,13 +142,16 @@ final class ScriptInvocation implements ScriptEngine.Run {
 
     private void checkAndRun(Command command, Reply reply) throws IOException {
         if (NODE_LOCAL_COMMANDS.contains(command.name())
-                || (command.name().equals("wait") && CommandVersionGate.isBeforeRedis74(context))) {
+                || ((command.name().equals("wait") || command.name().equals("info"))
+                        && CommandVersionGate.isBeforeRedis74(context))) {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
         CommandTable table = common.contains(command.name()) ? common : commands;
         CommandSpec spec = table.spec(command);
         boolean isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
-        if (spec == null || (isBeforeRedis74 && Redis74Syntax.isNewCommand(command))) {
+        if (spec == null
+                || (isBeforeRedis74
+                        && (Redis74Syntax.isNewCommand(command) || Redis74Syntax.isNewInLogEntry(command)))) {
             throw new CommandException("ERR Unknown Redis command called from script");
         }
         if (!spec.arity().accepts(command.count()) || (isBeforeRedis74 && Redis74Syntax.hasNewArity(command))) {

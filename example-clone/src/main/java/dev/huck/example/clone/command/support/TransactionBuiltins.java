@@ -3,18 +3,29 @@ package dev.huck.example.clone.command.support;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The built-in commands ({@code PING}, {@code TIME}, {@code PUBLISH} and others) for use inside a transaction or
  * script. There they are part of a log entry, so they use its timestamp and reply the same on every node.
  */
 public final class TransactionBuiltins {
+    /** The version in a script's {@code INFO}. A script can store it, so it changes only with the command version. */
+    private static final String REDIS_VERSION = "7.4.0";
+
     private TransactionBuiltins() {}
 
     public static CommandTable table(Database database) {
@@ -42,7 +53,49 @@ public final class TransactionBuiltins {
                         arity(2),
                         (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
+                .read("info", atLeast(0), (context, command, reply) -> info(database, context, command, reply))
+                .container("pubsub", "Tells about subscriptions in the cluster.")
+                .read("pubsub|channels", arity(1, 2), TransactionBuiltins::pubSub)
+                .read("pubsub|shardchannels", arity(1, 2), TransactionBuiltins::pubSub)
+                .read("pubsub|numsub", atLeast(1), TransactionBuiltins::pubSub)
+                .read("pubsub|shardnumsub", atLeast(1), TransactionBuiltins::pubSub)
+                .read("pubsub|numpat", arity(1), TransactionBuiltins::pubSub)
                 .build();
+    }
+
+    private static void pubSub(ReadContext context, Command command, Reply reply) {
+        CommandVersionGate.requireKnownSyntax((WriteContext) context, command);
+        ((WriteContext) context).answerPubSub(command, reply);
+    }
+
+    /**
+     * Replies to a script's {@code INFO} with the fields that are the same on every node. In a transaction, the client's
+     * node has replaced {@code INFO} with its own complete reply.
+     */
+    private static void info(Database database, ReadContext context, Command command, Reply reply) {
+        CommandVersionGate.requireKnownSyntax((WriteContext) context, command);
+        List<String> sections = new ArrayList<>();
+        if (asksFor(command, "server")) {
+            sections.add("# Server\r\nredis_version:" + REDIS_VERSION + "\r\n");
+        }
+        if (asksFor(command, "keyspace")) {
+            StringBuilder lines = new StringBuilder("# Keyspace\r\n");
+            for (int number = 0; number < Database.COUNT; number++) {
+                DatabaseContents contents = database.contents(number);
+                if (contents != null && contents.keys.size() > 0) {
+                    lines.append("db" + number + ":keys=" + contents.keys.size() + ",expires="
+                            + contents.countKeysWithDeadline() + "\r\n");
+                }
+            }
+            sections.add(lines.toString());
+        }
+        reply.verbatim(String.join("\r\n", sections));
+    }
+
+    private static boolean asksFor(Command info, String section) {
+        return info.count() == 0
+                || Stream.of(section, "default", "all", "everything")
+                        .anyMatch(word -> IntStream.range(0, info.count()).anyMatch(i -> info.is(i, word)));
     }
 
     private static void ping(Command command, Reply reply) {

@@ -7,10 +7,12 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * The transaction state of one connection: its watched keys and the commands queued since {@code MULTI}. Only the
@@ -212,6 +214,37 @@ public final class ClientTransaction implements Caller.Transaction {
             }
         }
         queued.replaceAll(command -> Objects.requireNonNullElse(ScriptAcl.wrapWithUser(caller, command), command));
+    }
+
+    /** Whether {@code INFO} is queued. */
+    boolean hasInfo() {
+        return queued.stream().anyMatch(command -> command.name().equals("info"));
+    }
+
+    /**
+     * Replaces each queued {@code INFO} with an {@code ECHO} of this node's reply, because the transaction must reply the
+     * same on every node. Waits for the node, so only a preparation may call this method.
+     *
+     * @throws CommandException if the node refuses {@code INFO}, or the replies are too large for one log entry
+     */
+    void answerInfo(Caller caller) {
+        queued.replaceAll(command -> command.name().equals("info") ? echoOfInfo(caller, command) : command);
+    }
+
+    private Command echoOfInfo(Caller caller, Command info) {
+        List<String> sections =
+                IntStream.range(0, info.count()).mapToObj(info::string).toList();
+        Result result = caller.info(sections).toCompletableFuture().join();
+        if (result instanceof Result.Error error) {
+            throw new CommandException("EXECABORT Transaction discarded because of: " + error.message());
+        }
+        Command echo = Command.of("echo", result.asString());
+        length += echo.encodedLength();
+        if (length > MAX_BYTES) {
+            throw new CommandException("EXECABORT Transaction discarded because of: with the replies to INFO it is"
+                    + " longer than " + (MAX_BYTES >> 20) + " MB");
+        }
+        return echo;
     }
 
     /** Encodes the watched keys and queued commands as one command for {@link TransactionCommands#run}. */

@@ -249,11 +249,14 @@ public final class TransactionCommands {
         transaction.check(caller);
         String name = transaction.takesMemory(commands) ? TRANSACTION : LEAN;
         transaction.checkEndsIn(caller.database());
-        if (transaction.isExact()) {
+        if (transaction.isExact() && !transaction.hasInfo()) {
             applier.replace(transaction.command(name));
         } else {
-            // The command is built only after WATCH has been answered.
-            applier.prepare(() -> transaction.command(name));
+            // The command is built only after WATCH and the client's other earlier commands have been answered.
+            applier.prepare(() -> {
+                transaction.answerInfo(caller);
+                return transaction.command(name);
+            });
         }
     }
 

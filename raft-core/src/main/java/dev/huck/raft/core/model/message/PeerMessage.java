@@ -2,10 +2,16 @@ package dev.huck.raft.core.model.message;
 
 /**
  * A message between nodes: a Raft message, a bootstrap announcement, a join message, a member status poll, a state
- * machine digest, or a forwarded command.
+ * machine digest, a forwarded command, or a command for the transport.
  */
 public sealed interface PeerMessage
-        permits RaftMessage, JoinMessage, BootstrapAnnouncement, MemberStatusMessage, ForwardingMessage, DigestMessage {
+        permits RaftMessage,
+                JoinMessage,
+                BootstrapAnnouncement,
+                MemberStatusMessage,
+                ForwardingMessage,
+                DigestMessage,
+                TransportMessage {
 
     /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
@@ -42,6 +48,10 @@ public sealed interface PeerMessage
         void on(ForwardingMessage.OutstandingCommands notice);
 
         void on(DigestMessage comparison);
+
+        void on(TransportMessage.TransportRequest request);
+
+        void on(TransportMessage.TransportReply reply);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.huck.raft.core.model.message.JoinMessage;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 
@@ -101,6 +102,20 @@ final class PeerMessageRouter implements PeerMessage.Handler {
     public void on(DigestMessage comparison) {
         if (isSameCluster()) {
             group.machine.onDigestMessage(comparison, sender);
+        }
+    }
+
+    @Override
+    public void on(TransportMessage.TransportRequest request) {
+        if (isSameCluster() && envelope.receiver() == group.peers.self()) {
+            group.peerTransports.onRequest(request, sender);
+        }
+    }
+
+    @Override
+    public void on(TransportMessage.TransportReply reply) {
+        if (isSameCluster()) {
+            group.peerTransports.onReply(reply);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MemberReport;
@@ -45,6 +46,11 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     @Override
     public boolean isUnresponsive(long member) {
         return loop.view().silent().contains(member);
+    }
+
+    @Override
+    public CompletionStage<List<String>> askPeerTransports(Command command) {
+        return group.peerTransports.askAll(loop.view().configuration(), command);
     }
 
     @Override

@@ -35,6 +35,7 @@ import dev.huck.raft.core.replica.peer.DuplicateNodeDetector;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
 import dev.huck.raft.core.replica.peer.IncarnationTracker;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.replica.peer.PeerTransportCaller;
 import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
@@ -71,6 +72,7 @@ final class RaftGroupComponents {
     JoinClusterIdCheck joinCheck;
 
     final MemberStatusPoller statusPoller;
+    final PeerTransportCaller peerTransports;
     final SnapshotCoordinator snapshotCoordinator;
     final ClientRequestProcessor requests;
     final ForwardingServer forwardServer;
@@ -195,6 +197,7 @@ final class RaftGroupComponents {
                 record.storeId(),
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
+        this.peerTransports = new PeerTransportCaller(host, thread, peers);
         this.requests = new ClientRequestProcessor(
                 host, thread, raft, machine, this::notLeaderError, mailbox::post, peers::send);
         // Answers also go to the follower's last seen address, so a follower that has moved receives them before the

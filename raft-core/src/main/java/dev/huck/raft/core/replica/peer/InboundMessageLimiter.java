@@ -4,6 +4,7 @@ import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public final class InboundMessageLimiter {
         }
     }
 
-    /** The quota for log entries and snapshot chunks, which the sender retransmits if they are dropped. */
+    /** The quota for log entries and snapshot chunks, which are resent if dropped, and for lists of clients. */
     private final MessageQuota replication;
     /**
      * The quota for forwarded commands and their replies. Dropping such a message closes its forwarding link, and the
@@ -82,6 +83,7 @@ public final class InboundMessageLimiter {
     private MessageQuota quotaFor(PeerMessage message) {
         if (message instanceof RaftMessage.InstallSnapshot
                 || message instanceof RaftMessage.FetchEntriesReply
+                || message instanceof TransportMessage.TransportReply
                 || (message instanceof RaftMessage.Append append
                         && !append.entries().isEmpty())) {
             return replication;

@@ -7,6 +7,7 @@ import dev.huck.raft.core.model.message.JoinMessage;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.Map;
 import java.util.Objects;
 
@@ -51,6 +52,8 @@ record MessageCounterNames(String sent, String received) {
             named(DigestMessage.DigestReply.class, "comparison_answer"),
             named(MemberStatusMessage.StatusRequest.class, "roll_call_question"),
             named(MemberStatusMessage.StatusReply.class, "roll_call_answer"),
+            named(TransportMessage.TransportRequest.class, "transport_request"),
+            named(TransportMessage.TransportReply.class, "transport_reply"),
             named(BootstrapAnnouncement.class, "introduction"));
 
     static MessageCounterNames of(Class<?> messageType) {

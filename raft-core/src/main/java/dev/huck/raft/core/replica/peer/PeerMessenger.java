@@ -9,6 +9,7 @@ import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
@@ -201,6 +202,9 @@ public final class PeerMessenger implements StateDigestChannel {
         }
         if (message instanceof ForwardingMessage) {
             return Lane.APPEND; // All forwarding messages use one lane, so that they are rarely reordered.
+        }
+        if (message instanceof TransportMessage.TransportReply) {
+            return Lane.SNAPSHOT; // A list of clients may have megabytes, and must not delay heartbeats or entries.
         }
         return message instanceof RaftMessage.InstallSnapshot ? Lane.SNAPSHOT : Lane.CONTROL;
     }

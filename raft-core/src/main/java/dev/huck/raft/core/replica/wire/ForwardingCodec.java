@@ -144,7 +144,7 @@ final class ForwardingCodec {
         return items;
     }
 
-    private static Command command(byte[] bytes) throws MalformedFrameException {
+    static Command command(byte[] bytes) throws MalformedFrameException {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             Command command = Command.decode(in);

@@ -39,6 +39,7 @@ import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,8 @@ final class PeerMessageDecoder {
     static final byte FETCH_ENTRIES_REPLY = 36;
     static final byte BOOTSTRAP_ANNOUNCEMENT = 39;
     static final byte CONFIRM_JOIN = 40;
+    static final byte TRANSPORT_REQUEST = 41;
+    static final byte TRANSPORT_REPLY = 42;
 
     /** The encoded size of an entry in {@link Append} without its payload: the term and the payload's length. */
     private static final int ENTRY_HEADER = 8 + 4;
@@ -93,6 +96,9 @@ final class PeerMessageDecoder {
      * as possible.
      */
     static int version(PeerMessage message) {
+        if (message instanceof TransportMessage) {
+            return TransportMessage.MIN_PROTOCOL;
+        }
         boolean two = message instanceof ServeChunk
                 || message instanceof ChunkUnavailable
                 || message instanceof FetchEntries
@@ -139,6 +145,9 @@ final class PeerMessageDecoder {
             case DIGEST_REQUEST -> new DigestMessage.DigestRequest(in.i64(), in.i64());
             case DIGEST_REPLY ->
                 new DigestMessage.DigestReply(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+            case TRANSPORT_REQUEST ->
+                new TransportMessage.TransportRequest(in.i64(), ForwardingCodec.command(in.bytes()));
+            case TRANSPORT_REPLY -> new TransportMessage.TransportReply(in.i64(), in.text());
             default -> ForwardingCodec.knows(type) ? ForwardingCodec.read(type, in) : consensus(type, in, version);
         };
     }

@@ -35,6 +35,7 @@ import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -363,6 +364,20 @@ final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handl
         out.i64(m.oldest());
         out.i64(m.newest());
         out.i64(m.digest());
+    }
+
+    @Override
+    public void on(TransportMessage.TransportRequest m) {
+        out.i8(PeerMessageDecoder.TRANSPORT_REQUEST);
+        out.i64(m.call());
+        out.command(m.command());
+    }
+
+    @Override
+    public void on(TransportMessage.TransportReply m) {
+        out.i8(PeerMessageDecoder.TRANSPORT_REPLY);
+        out.i64(m.call());
+        out.text(m.answer());
     }
 
     // ---- forwarded commands

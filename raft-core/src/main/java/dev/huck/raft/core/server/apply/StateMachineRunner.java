@@ -391,12 +391,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return readBarrier.pass();
     }
 
-    /**
-     * Returns a stage that completes when the cluster counts this node's current subscribers, or after a short timeout.
-     * State machine thread only.
-     */
-    public CompletionStage<Void> whenSubscribersCounted() {
-        return subscriberReporter.whenReported();
+    /** Returns the reporter of this node's subscriber counts. State machine thread only. */
+    public SubscriberCountReporter subscriberReporter() {
+        return subscriberReporter;
     }
 
     /**
@@ -412,7 +409,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return readBarrier
                 .passWithin(SubscriberCountReporter.TIMEOUT_NANOS)
                 .handle((passed, timeout) -> counts)
-                .thenCombine(whenSubscribersCounted(), (latest, counted) -> latest);
+                .thenCombine(subscriberReporter.whenReported(), (latest, counted) -> latest);
     }
 
     /** Returns the time that a command would get if this node wrote it to the log now; see {@link ReplicatedTimeTickScheduler#now}. */

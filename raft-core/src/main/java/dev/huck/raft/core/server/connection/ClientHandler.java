@@ -27,10 +27,12 @@ import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -404,7 +406,7 @@ public final class ClientHandler
             listens = false;
             pipeline.enqueueMandatory(QueuedClientCommand.deferred(replies, () -> {
                 unsubscribe();
-                return runner.whenSubscribersCounted().thenApply(counted -> NO_REPLY);
+                return runner.subscriberReporter().whenReported().thenApply(counted -> NO_REPLY);
             }));
         }
     }
@@ -454,6 +456,15 @@ public final class ClientHandler
         pipeline.reply(respond);
     }
 
+    @Override
+    public void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        answerLater(
+                () -> context.cluster()
+                        .askPeerTransports(command)
+                        .thenApply(answers -> reply -> respond.accept(answers, reply)),
+                command);
+    }
+
     /** Queues a reply that any thread may write, after the replies to earlier commands. */
     public void answer(Consumer<? super Reply> respond, Command command) {
         pipeline.answer(respond, command);
@@ -489,7 +500,7 @@ public final class ClientHandler
             return CompletableFuture.completedFuture(NO_REPLY);
         }
         ClientSubscriptions own = subscriptions();
-        own.holdMessages();
+        own.holdMessages(runner.subscriberReporter().isUnreported());
         task.accept(own);
         pendingSubscriptionChanges.decrementAndGet();
         // Of pipelined changes only the last one waits, so that they share log entries.
@@ -497,7 +508,7 @@ public final class ClientHandler
         if (next != null && next.changesSubscriptions && own.canHoldMore()) {
             return CompletableFuture.completedFuture(NO_REPLY);
         }
-        return runner.whenSubscribersCounted().thenApply(counted -> {
+        return runner.subscriberReporter().whenReported().thenApply(counted -> {
             own.releaseMessages();
             return NO_REPLY;
         });

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.SessionTag;
@@ -15,6 +16,8 @@ import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -173,6 +176,13 @@ final class ConnectionCallerIdentity implements Caller {
         // The connection's own command may wait for a leader, and must not overtake this write.
         client.waitForLeaders();
         ProposedWriteSender.send(client, write);
+    }
+
+    /** Thread-safe. */
+    @Override
+    public CompletionStage<Result> info(List<String> sections) {
+        LocalClient client = LocalClient.internal(context, runner);
+        return client.send(Command.of("info", sections.toArray())).whenComplete((result, failure) -> client.close());
     }
 
     /**

@@ -4,15 +4,18 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.SubscriptionKey;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,10 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     private @Nullable List<Consumer<ReplySink>> held;
 
     private long heldBytes;
+    /** The subscriptions whose confirmations are held. */
+    private Set<SubscriptionKey> unconfirmed = Set.of();
+
+    private BooleanSupplier isUnreported = () -> false;
 
     /** Writes to a connection between its replies. */
     public interface MessageSender {
@@ -95,6 +102,9 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         for (ByteBuffer name : wanted) {
             if (of(kind).add(name)) {
                 subscriptions.add(kind, name, this);
+                if (held != null) {
+                    unconfirmed.add(new SubscriptionKey(kind, name));
+                }
             }
             confirm(kind.subscribed, kind, name);
         }
@@ -196,6 +206,9 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
 
     @Override
     public void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message) {
+        if (held != null && isUnreported.getAsBoolean() && unconfirmed.contains(new SubscriptionKey(kind, name))) {
+            return; // The message precedes the subscription in the log.
+        }
         push(to -> {
             to.push(kind == SubscriptionType.PATTERN ? 4 : 3);
             to.text(kind.message);
@@ -233,12 +246,16 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     }
 
     /**
-     * Holds confirmations and messages back until {@link #releaseMessages}. A subscription receives messages from the
-     * start, because the cluster may count it before this node can confirm it.
+     * Holds confirmations and messages back until {@link #releaseMessages}. A new subscription collects messages from
+     * the moment the cluster may count it, which is before this node can confirm it.
+     *
+     * @param isUnreported true as long as the cluster can't have counted the following changes
      */
-    public void holdMessages() {
+    public void holdMessages(BooleanSupplier isUnreported) {
         if (held == null) {
             held = new ArrayList<>();
+            unconfirmed = new HashSet<>();
+            this.isUnreported = isUnreported;
         }
     }
 
@@ -252,6 +269,7 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         List<Consumer<ReplySink>> released = held == null ? List.of() : held;
         held = null;
         heldBytes = 0;
+        unconfirmed = Set.of();
         released.forEach(this::push);
     }
 }

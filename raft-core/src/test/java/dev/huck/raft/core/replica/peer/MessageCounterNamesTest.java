@@ -17,7 +17,8 @@ class MessageCounterNamesTest {
             snapshot_reply timeout_now catch_up query query_reply fetch fetched read_index_request read_index_reply
             join_request confirm join_reply invitation outdated forwarding_open forwarding_opened forwarding_commands
             forwarding_answers forwarding_closed forwarding_expected forwarding_left comparison_report
-            comparison_question comparison_answer roll_call_question roll_call_answer introduction""";
+            comparison_question comparison_answer roll_call_question roll_call_answer introduction
+            transport_request transport_reply""";
 
     @Test
     void everyMessageTypeIsCountedUnderItsReleasedName() {

@@ -20,6 +20,7 @@ import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.raft.core.model.message.TransportMessage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -122,7 +123,7 @@ class PeerCodecTest {
                             && !answer.statistics().isEmpty())
                     || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
             byte[] frame = PeerCodec.encode(SamplePeerMessages.envelope(message));
-            int version = three ? 3 : two ? 2 : 1;
+            int version = message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
             assertEquals(version, frame[1], message.toString());
             if (version > 1) {
                 assertEquals(

@@ -33,6 +33,7 @@ import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +128,8 @@ final class SamplePeerMessages {
                 new BootstrapAnnouncement(true, "a name", 3, member, -77, List.of("10.0.0.1:7481", "10.0.0.2:7481")),
                 new DigestMessage.DigestReport(-77, 5, -6, 0),
                 new DigestMessage.DigestReport(-77, 5, -6, 7),
+                new TransportMessage.TransportRequest(4, Command.of("client", "list")),
+                new TransportMessage.TransportReply(4, "id=7\n"),
                 new DigestMessage.DigestRequest(4, 5),
                 new DigestMessage.DigestReply(4, -77, 5, 3, 9, -6));
     }
