@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.store.Database;
+import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -114,8 +118,8 @@ class HashFieldExpiryTest {
     void ttlsFollowTheirHashToOtherKeysAndDatabases(String value) {
         ask("HSETEX h PX 100 FIELDS 1 f " + value);
         node.send("RESTORE", "restored", 0, dump("h")).orThrow();
-        for (String line :
-                List.of("COPY h copy", "COPY h replaced", "SET replaced v", "RENAME h new", "MOVE copy 1", "SWAPDB 0 2")) {
+        for (String line : List.of(
+                "COPY h copy", "COPY h replaced", "SET replaced v", "RENAME h new", "MOVE copy 1", "SWAPDB 0 2")) {
             node.send(command(line)).orThrow();
         }
         assertEquals(0, node.tick());
@@ -157,6 +161,21 @@ class HashFieldExpiryTest {
         ask("MULTI");
         ask("PING");
         return node.ask(command("EXEC")).resp2Tokens();
+    }
+
+    @Test
+    void expiryOfAFieldIsReportedForClientSideCaching() {
+        ask("HSETEX h PX 100 FIELDS 1 early v");
+        ask("HSETEX h PX 200 FIELDS 1 late v");
+        List<String> reports = new ArrayList<>();
+        InvocationHandler recorder = (proxy, method, arguments) -> reports.add(method.getName());
+        machine.database().keyReporter().setListener((KeyListener)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {KeyListener.class}, recorder));
+        for (int i = 0; i < 2; i++) {
+            node.advanceClock(101);
+            node.tick();
+        }
+        assertEquals(List.of("expired", "expired"), reports);
     }
 
     @Test

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map of byte strings that backs a hash, set or sorted set during a command. A small map is
+ * A map of byte strings that backs a hash, set or sorted set during a command. Its fields are sorted, except those of a
+ * small hash. A small map is
  * {@linkplain PackedFields packed} into the value of its key. A larger map is a collection in the {@link CollectionElementStore}, and
  * stays there when it shrinks. After a change, the caller must store {@link #content} at the key again.
  */

@@ -549,6 +549,7 @@ public final class Database {
 
     private void recordFieldExpiry(byte[] key, HashValue hash) {
         watchVersions.recordExpiry(ExpiryIndex.expiryNanos(hash.lastPassedDeadline()), selected, key);
+        keyReporter.expired(key);
     }
 
     /** Removes a key if it has expired, and returns whether the key was removed. */

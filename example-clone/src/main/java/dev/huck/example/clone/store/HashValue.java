@@ -153,7 +153,7 @@ public final class HashValue {
         return deadlines == null ? 0 : deadlines.count(this::hasPassed);
     }
 
-    /** Returns the latest deadline of the fields that have expired but are still stored, or {@link ExpiryIndex#NONE}. */
+    /** Returns the latest deadline of the expired fields that are still stored, or {@link ExpiryIndex#NONE}. */
     long lastPassedDeadline() {
         long expired = countExpired();
         return deadlines == null || expired == 0 ? ExpiryIndex.NONE : deadlines.nthDeadline(expired - 1);

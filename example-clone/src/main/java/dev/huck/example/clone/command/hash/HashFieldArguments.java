@@ -44,7 +44,8 @@ final class HashFieldArguments {
         if (!command.is(1, "fields")) {
             throw new CommandException("ERR Mandatory argument FIELDS is missing or not at the right position");
         }
-        if (positive(command, 2, Long.MAX_VALUE, "Number of fields must be a positive integer") != command.count() - 3) {
+        long count = positive(command, 2, Long.MAX_VALUE, "Number of fields must be a positive integer");
+        if (count != command.count() - 3) {
             throw new CommandException("ERR The `numfields` parameter must match the number of arguments");
         }
         HashFieldArguments parsed = new HashFieldArguments(command, 1);
