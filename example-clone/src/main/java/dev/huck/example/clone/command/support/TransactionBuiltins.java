@@ -3,7 +3,6 @@ package dev.huck.example.clone.command.support;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.raft.api.Command;
@@ -64,7 +63,6 @@ public final class TransactionBuiltins {
     }
 
     private static void pubSub(ReadContext context, Command command, Reply reply) {
-        CommandVersionGate.requireKnownSyntax((WriteContext) context, command);
         ((WriteContext) context).answerPubSub(command, reply);
     }
 
@@ -73,7 +71,6 @@ public final class TransactionBuiltins {
      * node has replaced {@code INFO} with its own complete reply.
      */
     private static void info(Database database, ReadContext context, Command command, Reply reply) {
-        CommandVersionGate.requireKnownSyntax((WriteContext) context, command);
         List<String> sections = new ArrayList<>();
         if (asksFor(command, "server")) {
             sections.add("# Server\r\nredis_version:" + REDIS_VERSION + "\r\n");
