@@ -7,6 +7,8 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.spi.Engine;
+import dev.huck.raft.api.spi.Providers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -87,6 +88,15 @@ final class RedisConfiguration {
                 });
             }
         }
+        // Redis's stock file names the current folder, which has other files, but a node needs a directory of its own.
+        SettingValue dir = settings.get(Setting.DIR.longName());
+        if (isUsed && dir != null && dir.value().matches("\\./?") && !hasNodeData(Path.of("."))) {
+            settings.remove(Setting.DIR.longName());
+        }
+    }
+
+    private static boolean hasNodeData(Path directory) {
+        return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(directory));
     }
 
     private void take(String key, Consumer<RedisDirective> handler) {
@@ -276,9 +286,9 @@ final class RedisConfiguration {
     /**
      * Refuses options with which the node would be less safe than a Redis server with this file.
      *
-     * @param hasData whether the directory already belongs to a node
+     * @param isDirGiven whether the directory was set; otherwise Redis would use the current folder
      */
-    void check(Options options, BooleanSupplier hasData) {
+    void check(Options options, boolean isDirGiven) {
         if (tlsPort != null && options.tlsCert().isEmpty()) {
             throw tlsPort.invalid("'tls-cert-file' and 'tls-key-file' are needed as well");
         }
@@ -286,10 +296,11 @@ final class RedisConfiguration {
             throw tlsAuthority.invalid("a client with a certificate of this authority could act as a node: give all"
                     + " nodes a secret with 'peer-secret-file'");
         }
-        if (isUsed && !hasData.getAsBoolean()) {
-            refuseRedisData(options.directory(), "dbfilename", "dump.rdb");
-            refuseRedisData(options.directory(), "appenddirname", "appendonlydir");
-            refuseRedisData(options.directory(), "appendfilename", "appendonly.aof");
+        if (isUsed && !hasNodeData(options.directory())) {
+            Path directory = isDirGiven ? options.directory() : Path.of(".");
+            refuseRedisData(directory, "dbfilename", "dump.rdb");
+            refuseRedisData(directory, "appenddirname", "appendonlydir");
+            refuseRedisData(directory, "appendfilename", "appendonly.aof");
         }
     }
 

@@ -91,7 +91,7 @@ final class ServerRunner {
                 return STOPPED;
             }
             RedisConfiguration redis = arguments.redis();
-            redis.check(options, () -> hasData(options));
+            redis.check(options, arguments.given(Setting.DIR) != null);
             if (!redis.ignored().isEmpty()) {
                 LOG.warn("these Redis directives are ignored: {}", String.join(", ", redis.ignored()));
             }

@@ -35,7 +35,7 @@ class RedisConfigurationTest {
         ServerSettings settings = new ServerSettings(
                 HuckServer.of("test", EmptyMachine::new), more, Map.of("HUCK_CONFIG", file.toString()));
         Options options = settings.options(List::of);
-        settings.redis().check(options, () -> false);
+        settings.redis().check(options, settings.given(Setting.DIR) != null);
         ignored = settings.redis().ignored();
         return options;
     }
@@ -153,6 +153,12 @@ class RedisConfigurationTest {
         String message = refusal(text);
         assertTrue(message.contains(advice), message);
         assertFalse(message.replace("a secret", "").replace("peer-secret", "").contains("secret"), message);
+    }
+
+    @Test
+    void currentFolderMeansTheDefaultDirectoryOnlyAmongRedisDirectives() throws IOException {
+        assertEquals(Path.of("test-data"), options("dir ./;daemonize no").directory());
+        assertEquals(Path.of("."), options("dir ./").directory());
     }
 
     @Test

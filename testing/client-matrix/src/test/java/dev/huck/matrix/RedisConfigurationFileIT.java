@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.testkit.cluster.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,19 @@ class RedisConfigurationFileIT {
                 ClusterProcesses.await(
                         "maxmemory", () -> setting(node, "maxmemory").equals("268435456") ? true : null);
             }
+        }
+    }
+
+    @Test
+    void nodeKeepsItsDataInTheCurrentFolderWhenARedisDirectiveIsAdded() throws Exception {
+        int port = Ports.free();
+        Path file = Files.writeString(folder.resolve("node.conf"), "dir .\nport " + port + "\n");
+        try (NodeProcess node = new NodeProcess(folder.resolve("node"), port, List.of("--config", file.toString()))) {
+            node.runVerbatimIn(Files.createDirectory(folder.resolve("current"))).start();
+            assertEquals("OK", node.askWithRetry("SET", "key", "kept"));
+            node.terminate();
+            Files.writeString(file, "daemonize no\n", StandardOpenOption.APPEND);
+            assertEquals("kept", node.start().askWithRetry("GET", "key"));
         }
     }
 
