@@ -73,7 +73,7 @@ public final class CommandVersionGate {
     }
 
     /** Fails a command within a log entry if the entry's command version lacks the command or one of its options. */
-    private static void requireKnownSyntax(WriteContext context, Command command) {
+    public static void requireKnownSyntax(WriteContext context, Command command) {
         CommandException error = isBeforeRedis74(context) ? Redis74Syntax.earlierError(command) : null;
         if (error != null) {
             throw error;
