@@ -65,7 +65,8 @@ final class InfoSections {
             if (contents != null && contents.keys.size() > 0) {
                 lines.put(
                         "db" + number,
-                        "keys=" + contents.keys.size() + ",expires=" + contents.countKeysWithDeadline() + ",avg_ttl=0"
+                        "keys=" + contents.keys.size() + ",expires=" + contents.countKeysWithDeadline()
+                                + ",avg_ttl=" + contents.deadlines.averageTtl(System.currentTimeMillis())
                                 + ",subexpiry=" + contents.countHashesWithDeadline());
             }
         }

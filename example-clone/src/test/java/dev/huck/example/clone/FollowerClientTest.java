@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -243,6 +244,51 @@ class FollowerClientTest {
             assertTrue(error.contains("write a state machine"), error);
             error = String.valueOf(client.call("WAITAOF", 1, 0, 0));
             assertTrue(error.contains("appendonly is disabled"), error);
+        }
+    }
+
+    @Test
+    void readsUnderNoTouchAreNoAccessesExceptForTouch() throws IOException {
+        try (RespTestClient client = connect()) {
+            client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu");
+            client.call("MSET", "read", "a", "touched", "b");
+            Object initial = client.call("OBJECT", "FREQ", "read");
+            client.call("CLIENT", "NO-TOUCH", "ON");
+            client.call("GET", "read");
+            client.call("TOUCH", "touched");
+            await().until(() -> (Long) client.call("OBJECT", "FREQ", "touched") > (Long) initial);
+            assertEquals(initial, client.call("OBJECT", "FREQ", "read"));
+            client.call("CONFIG", "SET", "maxmemory-policy", "noeviction");
+        }
+    }
+
+    @Test
+    void infoShowsRefusedClientsAndTheAverageTtl() throws IOException {
+        try (RespTestClient client = connect()) {
+            client.call("SELECT", 7);
+            client.call("SETEX", "short", 1_000, "a");
+            client.call("SETEX", "long", 3_000, "a");
+            client.call("CONFIG", "RESETSTAT");
+            client.call("CONFIG", "SET", "maxclients", 1);
+            try (RespTestClient refused = connect()) {
+                assertTrue(String.valueOf(refused.call("GET", "a")).contains("max number of clients"));
+            } finally {
+                client.call("CONFIG", "SET", "maxclients", 100);
+            }
+            assertEquals(1, field(info(client), "rejected_connections"));
+            await().until(() -> info(client).matches("(?s).*db7:keys=2,expires=2,avg_ttl=(19\\d{5}|2000000),.*"));
+        }
+    }
+
+    @Test
+    void clientKillWithMaxAgeSparesYoungerClients() throws IOException {
+        try (RespTestClient victim = connect();
+                RespTestClient client = connect()) {
+            Object id = victim.call("CLIENT", "ID");
+            assertEquals(0L, client.call("CLIENT", "KILL", "ID", id, "MAXAGE", 1_000));
+            await().until(() -> client.call("CLIENT", "KILL", "ID", id, "MAXAGE", 1), Long.valueOf(1)::equals);
+            assertTrue(String.valueOf(client.call("CLIENT", "KILL", "USER", "nobody"))
+                    .contains("No such user"));
         }
     }
 }

@@ -21,6 +21,7 @@ class WaitInScriptsTest {
         assertTrue(eval("return redis.call('WAIT', 0, 0)").contains("not allowed from script"));
         assertTrue(eval("return redis.call('WAITAOF', 0, 0, 0)").contains("Unknown Redis command"));
         assertTrue(eval("return redis.acl_check_cmd('WAITAOF', 0, 0, 0)").contains("Invalid command"));
+        assertTrue(eval("return redis.acl_check_cmd('CLUSTER', 'MYSHARDID')").contains("Invalid command"));
         assertTrue(eval("return redis.acl_check_cmd('LATENCY', 'HISTOGRAM')").contains("Invalid command"));
     }
 

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * An index of the keys that have a TTL, ordered by deadline. A deadline is the last millisecond in which a key exists,
@@ -16,6 +17,7 @@ public final class ExpiryIndex {
     public static final long NONE = -1;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int TTL_SAMPLES = 32;
     private static final byte[] NOTHING = {};
 
     /** Each tree key is a deadline followed by a database key. The tree values are empty. */
@@ -107,6 +109,16 @@ public final class ExpiryIndex {
             return true;
         });
         return due;
+    }
+
+    /** Estimates the mean TTL in milliseconds from evenly spaced keys; 0 if no key has a TTL. */
+    public long averageTtl(long nowMillis) {
+        long samples = Math.min(order.size(), TTL_SAMPLES);
+        return (long) LongStream.range(0, samples)
+                .map(sample -> deadline(order.nth((2 * sample + 1) * order.size() / (2 * samples))))
+                .mapToDouble(deadline -> Math.max(0, deadline - nowMillis))
+                .average()
+                .orElse(0);
     }
 
     private static long deadline(byte[] entry) {

@@ -130,6 +130,7 @@ public final class Redis74Syntax {
     /** Whether the earlier releases had no description of the command, so that their ACL checks did not know it. */
     public static boolean isUnknownToAcl(Command command) {
         return (isNewCommand(command) && !command.name().equals("wait"))
+                || (command.name().equals("cluster") && command.count() > 0 && command.is(0, "myshardid"))
                 || (command.name().equals("latency") && command.count() > 0 && command.is(0, "histogram"));
     }
 

@@ -236,6 +236,16 @@ public interface Session {
     default void handled(Command command, long nanos, @Nullable String error) {}
 
     /**
+     * Whether a user exists.
+     *
+     * @param name the user's name
+     * @return by default, true only for {@code default}
+     */
+    default boolean hasUser(String name) {
+        return name.equals("default");
+    }
+
+    /**
      * The Redis version to report to the client.
      *
      * @return a version such as {@code 7.2.0}

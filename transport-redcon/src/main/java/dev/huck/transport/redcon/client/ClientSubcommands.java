@@ -46,7 +46,7 @@ final class ClientSubcommands {
                         .flags("admin")
                         .help(
                                 "Closes the connection from an address, or all that match the options.",
-                                "ip:port|[ID client-id] [TYPE NORMAL|MASTER|REPLICA|PUBSUB] [ADDR ip:port] [LADDR ip:port] [USER username] [SKIPME YES|NO]"),
+                                "ip:port|[ID client-id] [TYPE NORMAL|MASTER|REPLICA|PUBSUB] [ADDR ip:port] [LADDR ip:port] [USER username] [SKIPME YES|NO] [MAXAGE seconds]"),
                 this::kill);
         table.add(
                 spec("list", atLeast(1))
@@ -301,6 +301,7 @@ final class ClientSubcommands {
     }
 
     private void kill(RespDispatcher dispatcher, Command command) {
+        checkUsersExist(dispatcher, command);
         RespConnection self = dispatcher.connection();
         List<RespConnection> toKill = toKill(self, command);
         toKill.stream().filter(client -> client != self).forEach(RespConnection::kill);
@@ -356,6 +357,9 @@ final class ClientSubcommands {
                 wanted = wanted.and(client -> client.remote().equals(value));
             } else if (command.is(i, "laddr")) {
                 wanted = wanted.and(client -> client.info().local().equals(value));
+            } else if (command.is(i, "maxage")) {
+                long seconds = maxAge(command, i + 1);
+                wanted = wanted.and(client -> client.info().ageSeconds() >= seconds);
             } else if (command.is(i, "skipme") && (command.is(i + 1, "yes") || command.is(i + 1, "no"))) {
                 skipSelf = command.is(i + 1, "yes");
             } else {
@@ -363,6 +367,27 @@ final class ClientSubcommands {
             }
         }
         return skipSelf ? wanted.and(client -> client != self) : wanted;
+    }
+
+    private static long maxAge(Command command, int argument) {
+        long seconds;
+        try {
+            seconds = command.integer(argument);
+        } catch (CommandException e) {
+            throw new CommandException("ERR maxage is not an integer or out of range");
+        }
+        if (seconds <= 0) {
+            throw new CommandException("ERR maxage should be greater than 0");
+        }
+        return seconds;
+    }
+
+    private static void checkUsersExist(RespDispatcher dispatcher, Command kill) {
+        for (int i = 1; i + 1 < kill.count(); i += 2) {
+            if (kill.is(i, "user") && !dispatcher.hasUser(kill.string(i + 1))) {
+                throw new CommandException("ERR No such user '" + kill.string(i + 1) + "'");
+            }
+        }
     }
 
     private static long id(Command command, int argument, String otherwise) {

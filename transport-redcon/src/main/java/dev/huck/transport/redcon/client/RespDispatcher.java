@@ -145,6 +145,10 @@ public final class RespDispatcher {
         session.handled(command, nanos, error);
     }
 
+    boolean hasUser(String name) {
+        return session.hasUser(name);
+    }
+
     String redisVersion() {
         return session.redisVersion();
     }

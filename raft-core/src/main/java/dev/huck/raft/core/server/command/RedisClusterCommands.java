@@ -12,6 +12,7 @@ import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.machine.HashSlot;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -62,6 +63,11 @@ final class RedisClusterCommands {
                 "myid",
                 "Returns this node's id.",
                 view -> reply -> reply.text(view.self().id()));
+        add(
+                table,
+                "myshardid",
+                "Returns the id of the only shard, which is the cluster's id.",
+                view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)));
         addWithHealth(table, "nodes", "Returns the members, one a line.", view -> reply -> reply.verbatim(nodes(view)));
         addWithHealth(table, "shards", "Returns the members and their roles.", view -> reply -> shards(view, reply));
         add(

@@ -376,6 +376,11 @@ public final class ClientHandler
     }
 
     @Override
+    public boolean hasUser(String name) {
+        return context.authenticator().user(Latin1Strings.of(name)) != null;
+    }
+
+    @Override
     public void noTouch(boolean isOn) {
         caller.noTouch(isOn);
     }
