@@ -291,4 +291,15 @@ class FollowerClientTest {
                     .contains("No such user"));
         }
     }
+
+    @Test
+    void getKeysDependsOnTheCommandsArguments() throws IOException {
+        try (RespTestClient client = connect()) {
+            assertEquals(
+                    List.of(List.of("key", List.of("OW", "update"))),
+                    client.call("COMMAND", "GETKEYSANDFLAGS", "SET", "key", "get"));
+            String error = String.valueOf(client.call("COMMAND", "GETKEYS", "ZUNIONSTORE", "target", 5, "source"));
+            assertTrue(error.contains("Invalid arguments"), error);
+        }
+    }
 }

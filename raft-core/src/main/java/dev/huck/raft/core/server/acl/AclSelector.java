@@ -153,7 +153,7 @@ record AclSelector(
             boolean isDescribed = access.contains("RO") || access.contains("access");
             boolean writes = access.stream().anyMatch(WRITE_ACCESS_FLAGS::contains)
                     || (!isDescribed && !spec.flags().contains("readonly"));
-            boolean reads = access.isEmpty() || (access.contains("access") && !isSetWithoutGet(access, command));
+            boolean reads = access.isEmpty() || (access.contains("access") && !VariableKeyAccess.isSetWithoutGet(access, command));
             for (int place : where.places(command)) {
                 if (!allows(command.bytes(place), reads, writes)) {
                     return new AclDenial(AclDenial.Reason.KEY, Latin1Strings.of(command.bytes(place)), place);
@@ -161,15 +161,6 @@ record AclSelector(
             }
         }
         return null;
-    }
-
-    /** {@code SET} reads the key only if it has {@code GET} among its options. */
-    private static boolean isSetWithoutGet(Set<String> access, Command command) {
-        boolean isBlind = access.contains("variable_flags") && command.name().equals("set");
-        for (int i = 2; i < command.count(); i++) {
-            isBlind &= !command.is(i, "get");
-        }
-        return isBlind;
     }
 
     boolean allowsReading(byte[] key) {

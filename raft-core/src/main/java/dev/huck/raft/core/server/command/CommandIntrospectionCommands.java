@@ -8,6 +8,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
+import dev.huck.raft.core.server.acl.VariableKeyAccess;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.catalog.CommandDocsReply;
 import dev.huck.raft.core.server.catalog.CommandInfoReply;
@@ -154,8 +155,14 @@ final class CommandIntrospectionCommands {
         }
         List<KeyAccess> found = new ArrayList<>();
         for (KeySpec keys : specs) {
-            for (int position : keys.places(asked)) {
-                found.add(new KeyAccess(asked.bytes(position), keys.access()));
+            int[] positions = keys.places(asked);
+            if (keys.counted() && positions.length == 0) {
+                found.clear(); // The number of keys is wrong.
+                break;
+            }
+            boolean overwrites = VariableKeyAccess.isSetWithoutGet(keys.access(), asked);
+            for (int position : positions) {
+                found.add(new KeyAccess(asked.bytes(position), overwrites ? Set.of("OW", "update") : keys.access()));
             }
         }
         if (found.isEmpty() && !spec.flags().contains("no_mandatory_keys")) {

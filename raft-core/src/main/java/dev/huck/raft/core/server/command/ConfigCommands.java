@@ -55,13 +55,17 @@ final class ConfigCommands {
         fixed.put("appendfsync", "always");
         fixed.put("bind", at.host());
         fixed.put("cluster-enabled", options.standalone() ? "no" : "yes");
+        fixed.put("daemonize", "no");
         fixed.put(DATABASES, "1");
         fixed.put("dir", options.directory().toString());
         fixed.put(MAX_CLIENTS, Integer.toString(options.maxConnections()));
         fixed.put("maxmemory", "0");
+        fixed.put("maxmemory-clients", "0");
         fixed.put("maxmemory-policy", "noeviction");
         fixed.put("port", Integer.toString(Math.max(0, at.port())));
+        fixed.put("replicaof", "");
         fixed.put("save", "");
+        fixed.put("slaveof", "");
         fixed.put("timeout", Long.toString(options.idleTimeout().toSeconds()));
         SlowLog slow = counters.slowLog;
         add(new NumberSetting(
