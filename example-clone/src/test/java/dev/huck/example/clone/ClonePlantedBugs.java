@@ -4,6 +4,7 @@ import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -104,6 +105,16 @@ final class ClonePlantedBugs {
     static Supplier<Machine> neverPushesBack() {
         return planted((node, commands) -> handler -> (context, command, reply) ->
                 handler.run(with(WriteContext.class, context, "ifUndelivered", (real, write) -> null), command, reply));
+    }
+
+    /** Plants a bug: the state machine never calls the named method of its {@link KeyListener}. */
+    static Supplier<Machine> omitsKeyReport(String method) {
+        return () -> with(Machine.class, new CloneMachine(), "setKeyListener", (machine, arguments) -> {
+            KeyListener listener = (KeyListener) arguments[0];
+            machine.setKeyListener(
+                    listener == null ? null : with(KeyListener.class, listener, method, (real, ignored) -> null));
+            return null;
+        });
     }
 
     private interface WriteHandlerBug {

@@ -136,6 +136,37 @@ class CloneStormTest {
                 .run();
     }
 
+    @Test
+    void noCachedValueStaysStale() {
+        caching(CloneMachine::new)
+                .seeds(SEEDS)
+                .from(Long.getLong("huck.storm.from", 1))
+                .run();
+        assertTrue(checks.get() > SEEDS, "only " + checks + " cached values were invalidated");
+    }
+
+    @Test
+    void simulationDetectsMissedInvalidationOfAnExpiredKey() {
+        assertValueStaysStale(ClonePlantedBugs.omitsKeyReport("expired"));
+    }
+
+    @Test
+    void simulationDetectsMissedInvalidationOfAKeyThatAScriptHasRead() {
+        assertValueStaysStale(ClonePlantedBugs.omitsKeyReport("nestedCommand"));
+    }
+
+    private void assertValueStaysStale(Supplier<Machine> planted) {
+        StormFailure found = assertThrows(StormFailure.class, caching(planted).seeds(20)::run);
+        assertTrue(found.getMessage().contains("stays stale"), found.getMessage());
+    }
+
+    private Storm caching(Supplier<Machine> machines) {
+        return Storm.of(machines)
+                .comparingStatesEvery(0)
+                .programs(random -> List.of(
+                        new CachingClientsWorkload(new SplittableRandom(random.nextLong()), checks::incrementAndGet)));
+    }
+
     private static Machine redelivering(int millis) {
         CloneMachine machine = new CloneMachine();
         // The setting is changed directly, because after a command the state machine would assume that all members are

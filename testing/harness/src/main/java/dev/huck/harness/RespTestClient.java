@@ -163,7 +163,7 @@ public final class RespTestClient implements AutoCloseable {
         return result instanceof Result.Nil ? null : result.asString();
     }
 
-    /** Reads the next reply or push message as a typed result. RESP3 maps and pushes become arrays. */
+    /** Reads the next reply or push message as a typed result. RESP3 maps, sets and pushes become arrays. */
     public Result receiveResult() throws IOException {
         String line = line();
         String rest = line.substring(1);
@@ -172,7 +172,7 @@ public final class RespTestClient implements AutoCloseable {
             case '-' -> new Result.Error(rest);
             case ':' -> new Result.Int(Long.parseLong(rest));
             case '$' -> bulk(Integer.parseInt(rest));
-            case '*', '>' -> array(Integer.parseInt(rest));
+            case '*', '>', '~' -> array(Integer.parseInt(rest));
             case '%' -> array(2 * Integer.parseInt(rest));
             case '#' -> new Result.Bool(rest.equals("t"));
             case '_' -> new Result.Nil();

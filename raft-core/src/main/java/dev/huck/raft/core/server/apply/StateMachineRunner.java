@@ -207,7 +207,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         ReadExecutor reads =
                 new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, keyTracker, options);
         this.cacheWatchdog =
-                new StaleCacheWatchdog(keyTracker, reads.staleness(), replicator, env::nanoTime, this::schedule);
+                new StaleCacheWatchdog(keyTracker, state, reads.staleness(), replicator, env::nanoTime, this::schedule);
         this.readBarrier = new ReadBarrier(
                 env,
                 thread,

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.pubsub;
 
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StalenessTracker;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -17,6 +18,7 @@ public final class StaleCacheWatchdog {
     private static final long MAX_STALENESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final KeyTracker tracker;
+    private final ReplicatedState state;
     private final StalenessTracker staleness;
     private final Replicator replicator;
     private final LongSupplier clock;
@@ -32,11 +34,13 @@ public final class StaleCacheWatchdog {
      */
     public StaleCacheWatchdog(
             KeyTracker tracker,
+            ReplicatedState state,
             StalenessTracker staleness,
             Replicator replicator,
             LongSupplier clock,
             BiConsumer<Long, Runnable> timer) {
         this.tracker = tracker;
+        this.state = state;
         this.staleness = staleness;
         this.replicator = replicator;
         this.clock = clock;
@@ -55,7 +59,9 @@ public final class StaleCacheWatchdog {
         isRunning = tracker.hasClients();
         if (isRunning) {
             long oldestAllowed = clock.getAsLong() - MAX_STALENESS_NANOS;
-            if (oldestAllowed - startedAt > 0 && !staleness.isFreshAsOf(oldestAllowed)) {
+            boolean isStale = oldestAllowed - startedAt > 0 && !staleness.isFreshAsOf(oldestAllowed);
+            // With a member of the first release there are no ticks, which report expired keys.
+            if (isStale || !state.allSupportBlocking()) {
                 tracker.allChanged();
             }
             replicator.requestCommitIndex();

@@ -11,6 +11,7 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,9 @@ public final class UserProgramSimClient {
         private @Nullable Command pendingCommand;
         private long since;
 
+        /** Whether the next reply confirms that tracking is on. */
+        private boolean awaitsTrackingReply;
+
         ProgramConnection(List<SimHost> hosts, int index) {
             super(
                     UserProgramSimClient.this.world,
@@ -118,6 +122,10 @@ public final class UserProgramSimClient {
         @Override
         void onConnected() {
             keepsWaiting = !nodesMayNeverReply && random.nextBoolean();
+            awaitsTrackingReply = program.caches(index);
+            if (awaitsTrackingReply) {
+                Objects.requireNonNull(connection()).track(random.nextInt(4) == 0);
+            }
         }
 
         @Override
@@ -152,6 +160,18 @@ public final class UserProgramSimClient {
         }
 
         private void replied(SimReply reply) {
+            if (SimConnection.INVALIDATION.equals(reply.text())) {
+                String key = reply.bytes() == null ? null : new String(reply.bytes(), StandardCharsets.UTF_8);
+                checked(() -> program.invalidated(index, key));
+                return;
+            }
+            if (awaitsTrackingReply) {
+                awaitsTrackingReply = false;
+                if (reply.isError()) {
+                    world.violated("answers", name + " can't cache keys: " + reply.text());
+                }
+                return;
+            }
             Command command = pendingCommand;
             if (command == null) {
                 world.violated("answers", name + " gets an unexpected extra reply: " + reply);
@@ -173,6 +193,9 @@ public final class UserProgramSimClient {
 
         @Override
         void onDisconnected() {
+            if (program.caches(index)) {
+                checked(() -> program.invalidated(index, null));
+            }
             Command lost = pendingCommand;
             pendingCommand = null;
             if (lost != null) {

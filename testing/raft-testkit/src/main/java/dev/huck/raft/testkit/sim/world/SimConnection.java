@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import java.util.ArrayDeque;
@@ -23,6 +24,9 @@ public final class SimConnection implements ClientConnection {
 
         void closed(SimConnection connection);
     }
+
+    /** The text of a message that invalidates the key in its bytes, or all keys if it has no bytes. */
+    public static final String INVALIDATION = "(invalidation)";
 
     /** One client in this many reads slowly: its connection is not writable while replies are in flight. */
     private static final int SLOW_CLIENT_INTERVAL = 8;
@@ -76,6 +80,29 @@ public final class SimConnection implements ClientConnection {
             unread.add(commands);
             readAll();
         });
+    }
+
+    /**
+     * Turns client-side caching on, which has a reply like a command. Must be called before any command is sent.
+     *
+     * @param broadcast whether all keys are invalidated, or only those that the client has read
+     */
+    public void track(boolean broadcast) {
+        List<byte[]> prefixes = broadcast ? List.of(new byte[0]) : List.of();
+        toServer(EventType.COMMANDS, 0, () -> {
+            if (session != null && process.servesClients()) {
+                session.track(new TrackingOptions(prefixes, false, (same, keys) -> writeInvalidations(keys)));
+                session.flush();
+            }
+        });
+    }
+
+    private void writeInvalidations(@Nullable List<byte[]> keys) {
+        if (keys == null) {
+            written.add(new SimReply(INVALIDATION, false, null));
+        } else {
+            keys.forEach(key -> written.add(new SimReply(INVALIDATION, false, key)));
+        }
     }
 
     /** Closes the connection from the client's side. */

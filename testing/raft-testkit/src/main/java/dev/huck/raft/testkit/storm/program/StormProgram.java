@@ -20,6 +20,25 @@ public interface StormProgram {
     }
 
     /**
+     * Whether a connection caches keys. Such a connection turns tracking on whenever it is opened, either for the keys
+     * that it reads or for all keys. The state machine must {@linkplain dev.huck.raft.api.Machine#reportsKeys report keys}.
+     *
+     * @param connection the connection's number, from 0
+     * @return false by default
+     */
+    default boolean caches(int connection) {
+        return false;
+    }
+
+    /**
+     * Called when a connection that {@linkplain #caches caches keys} must drop a key.
+     *
+     * @param connection the connection's number, from 0
+     * @param key the key; null for all keys, which is also the case when the connection breaks
+     */
+    default void invalidated(int connection, @Nullable String key) {}
+
+    /**
      * Chooses the next command for an idle connection.
      *
      * @param connection the connection's number, from 0
