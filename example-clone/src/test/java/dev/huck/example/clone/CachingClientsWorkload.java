@@ -96,6 +96,9 @@ final class CachingClientsWorkload implements StormProgram {
         if (answer != null && answer.startsWith("ERR ")) {
             return; // Not all members support the command yet.
         }
+        if (isCalm && !command.name().equals("ping")) {
+            return; // The program may have finished already, so it must not start to wait for an invalidation.
+        }
         switch (command.name()) {
             case "get" -> onRead(connection, command.string(0), answer, nanos);
             case "eval" -> onRead(connection, command.string(2), answer, nanos);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -247,6 +248,25 @@ class ClientTrackingTest {
             assertTrue(stats().contains("tracking_total_keys:2\r\ntracking_total_items:2\r\n"), stats());
         }
         Await.until("no client tracks keys", () -> stats().matches("(?s).*tracking_clients:0.*total_keys:0\r.*"));
+    }
+
+    /** The installation of a snapshot replaces the state machine in the same way. */
+    @Test
+    void rebuiltStateMachineInvalidatesAllKeysAndKeepsTracking() throws IOException {
+        AtomicBoolean failsNextWrite = new AtomicBoolean();
+        try (TestCluster cluster = TestCluster.of(1, ClonePlantedBugs.failsOnceWhen(failsNextWrite))
+                        .options(options -> options.backend("memory"))
+                        .start();
+                RespTestClient caching = connect(cluster, 0);
+                RespTestClient other = connect(cluster, 0)) {
+            pipeline(caching, "HELLO 3", "CLIENT TRACKING ON", "GET a");
+            failsNextWrite.set(true);
+            other.call("SET", "unrelated", 1);
+            assertEquals(ALL_INVALID, caching.receive());
+            caching.pipelineWithRetry(List.<Object[]>of(new Object[] {"GET", "a"}));
+            cluster.send("SET", "a", 1);
+            assertEquals(invalid("a"), caching.receive());
+        }
     }
 
     @Test

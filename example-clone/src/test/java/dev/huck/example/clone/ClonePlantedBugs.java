@@ -8,9 +8,11 @@ import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -105,6 +107,16 @@ final class ClonePlantedBugs {
     static Supplier<Machine> neverPushesBack() {
         return planted((node, commands) -> handler -> (context, command, reply) ->
                 handler.run(with(WriteContext.class, context, "ifUndelivered", (real, write) -> null), command, reply));
+    }
+
+    /** Makes the next write after the flag is set fail with an I/O error, so that the node rebuilds its state. */
+    static Supplier<Machine> failsOnceWhen(AtomicBoolean flag) {
+        return planted((node, commands) -> handler -> (context, command, reply) -> {
+            if (flag.getAndSet(false)) {
+                throw new IOException("planted");
+            }
+            handler.run(context, command, reply);
+        });
     }
 
     /** Plants a bug: the state machine never calls the named method of its {@link KeyListener}. */

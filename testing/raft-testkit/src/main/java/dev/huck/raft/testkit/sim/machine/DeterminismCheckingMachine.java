@@ -5,6 +5,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
@@ -188,6 +189,16 @@ public final class DeterminismCheckingMachine implements Machine {
     @Override
     public long nextTick() {
         return machine.nextTick();
+    }
+
+    @Override
+    public boolean reportsKeys() {
+        return machine.reportsKeys();
+    }
+
+    @Override
+    public void setKeyListener(@Nullable KeyListener listener) {
+        machine.setKeyListener(listener);
     }
 
     @Override
