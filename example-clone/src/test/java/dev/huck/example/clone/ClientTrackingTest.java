@@ -165,6 +165,15 @@ class ClientTrackingTest {
     }
 
     @Test
+    void expiryOfEachHashFieldInvalidatesTheKey() throws IOException {
+        track("BCAST NOLOOP");
+        pipeline(client, "HSET h a 1 b 2", "HPEXPIRE h 100 FIELDS 1 a");
+        assertEquals(invalid("h"), client.receive());
+        pipeline(client, "HPEXPIRE h 100 FIELDS 1 b");
+        assertEquals(invalid("h"), client.receive());
+    }
+
+    @Test
     void evictedKeyIsInvalidated() throws IOException {
         writer.call("SET", "a", "x".repeat(1000));
         track("NOLOOP");
