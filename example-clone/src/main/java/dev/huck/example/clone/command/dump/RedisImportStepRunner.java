@@ -91,7 +91,8 @@ final class RedisImportStepRunner {
                 throw new CommandException("ERR the step is damaged: " + e.getMessage());
             }
             CommandSpec spec = tableOf(part, commands).spec(part);
-            boolean isTooNew = CommandVersionGate.isBeforeRedis74(context) && Redis74Syntax.isNewCommand(part);
+            boolean isTooNew = CommandVersionGate.isBeforeRedis74(context)
+                    && (Redis74Syntax.isNewCommand(part) || Redis74Syntax.isNewInLogEntry(part));
             if (spec == null
                     || isTooNew
                     || spec.flags().contains("admin")

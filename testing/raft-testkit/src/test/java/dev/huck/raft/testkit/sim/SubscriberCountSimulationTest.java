@@ -82,7 +82,7 @@ class SubscriberCountSimulationTest {
 
         @Override
         public void closed(SimConnection from) {
-            isOpen = false;
+            close(); // The simulated node ends the session only when the client has closed its side too.
         }
     }
 
