@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,15 +33,25 @@ class ApplicationFailoverIT {
 
     @Test
     @Timeout(240)
-    void applicationsLoseNothingWhenTheLeaderIsKilled() throws Exception {
+    void applicationsLoseNothingWhenTheLeaderIsKilled() throws Throwable {
+        killLeaderWhileRunning("--forward", this::start);
+    }
+
+    @Test
+    @Timeout(240)
+    void applicationsThatExpectASingleRedisLoseNothingOnStandaloneNodes() throws Throwable {
+        killLeaderWhileRunning("--standalone", this::startOnStandaloneNodes);
+    }
+
+    private void killLeaderWhileRunning(String mode, ThrowingConsumer<List<NodeProcess>> starter) throws Throwable {
         // The timeouts are long so that no application sees an error from a spurious election on a busy host, or from
         // an election that takes several rounds.
-        String options =
-                "--forward --election-timeout-min 2s --election-timeout-max 4s --leader-patience 20s --request-timeout 20s";
+        String options = mode
+                + " --election-timeout-min 2s --election-timeout-max 4s --leader-patience 20s --request-timeout 20s";
         try (ClusterProcesses cluster = new ClusterProcesses(folder, options.split(" ")).grow(3)) {
             NodeProcess first = cluster.awaitLeader();
             try {
-                start(cluster.others(first));
+                starter.accept(cluster.others(first));
                 awaitProgress();
                 // On a busy host an election may have moved the leadership, so it is transferred back.
                 for (NodeProcess leader = cluster.awaitLeader(); leader != first; leader = cluster.awaitLeader()) {
@@ -84,6 +95,26 @@ class ApplicationFailoverIT {
         } else {
             skip("redis-benchmark", "install redis-tools");
         }
+    }
+
+    private void startOnStandaloneNodes(List<NodeProcess> nodes) throws IOException {
+        boolean isInstalled =
+                RequiredPrograms.exists("node") && Files.isDirectory(Path.of("src/test/node/node_modules/socket.io"));
+        for (String name : List.of("glide", "cache", "socketio", "workers")) {
+            if (isInstalled) {
+                running.put(
+                        name,
+                        new JobQueueApplication(
+                                "node",
+                                "src/test/node/standalone.mjs",
+                                name,
+                                nodes.get(0).address(),
+                                nodes.get(1).address()));
+            } else {
+                skip(name, "run npm ci in testing/client-matrix/src/test/node");
+            }
+        }
+        running.put("Redisson's caches", new RedissonMapCacheApplication(nodes));
     }
 
     private static boolean hasCelery() throws IOException, InterruptedException {
