@@ -74,11 +74,21 @@ class NewerServersIT {
             HINCRBYFLOAT ttl a 0.5
             HEXPIRE ttl 0 FIELDS 1 d
             XDELEX stream IDS 2 900-0 900-1 KEEPREF
+            XGROUP CREATE jobs g 0 MKSTREAM
+            XADD jobs 1 f v
+            XADD jobs 2 f v
+            XADD jobs 3 f v
+            XADD jobs 4 f v
+            XREADGROUP GROUP g c COUNT 3 STREAMS jobs >
+            XACKDEL jobs g ACKED IDS 1 2
+            XDELEX jobs DELREF IDS 1 3
+            XACK jobs g 1
+            XADD jobs ACKED MAXLEN ~ 1 LIMIT 500 5 f v
             """;
 
     private static final String NOT_IN_REDIS = "DELIFEQ .*";
     private static final String NOT_IN_VALKEY =
-            "(DELEX|XDELEX) .*|.* (IFNE|IDMP|IDMPAUTO|KEEPREF)\\b.*|HSETEX .* KEEPTTL";
+            "(DELEX|XDELEX) .*|.* (IFNE|IDMP|IDMPAUTO|KEEPREF|ACKED)\\b.*|HSETEX .* KEEPTTL";
 
     @TempDir
     Path folder;

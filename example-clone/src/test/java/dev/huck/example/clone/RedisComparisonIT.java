@@ -490,8 +490,8 @@ class RedisComparisonIT {
                 Command info = Command.of("COMMAND", "INFO", name.asString());
                 Result theirs = elements(redis.ask(info).result()).get(0);
                 // Known differences: Redis does not give the positions of SORT's other keys; MOVE needs memory in the
-                // clone, and a subscription does not count for maxmemory; WAIT has other flags.
-                boolean changed = name.asString().matches("sort.*|move|[ps]?subscribe|wait");
+                // clone, and a subscription does not count for maxmemory; WAIT and SINTERSTORE have other flags.
+                boolean changed = name.asString().matches("sort.*|move|[ps]?subscribe|wait|sinterstore");
                 if (!(theirs instanceof Result.Nil) && !changed) {
                     Result ours = elements(answer(client, info)).get(0);
                     if (description(theirs).equals(description(ours))) {

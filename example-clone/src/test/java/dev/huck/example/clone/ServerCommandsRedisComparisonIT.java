@@ -117,15 +117,19 @@ class ServerCommandsRedisComparisonIT {
         assertEquals(String.join("\n", theirs), String.join("\n", ours));
     }
 
-    /** Every command and subcommand of Redis must be either implemented or in the manual's list of missing commands. */
+    /** Every command and subcommand of Redis 7.4 must be either implemented or listed as missing in the manual. */
     @Test
     void manualListsExactlyTheCommandsThatAreMissing() throws Exception {
-        if (!((String) there.call("INFO", "server")).contains("redis_version:7.0.")) {
-            RequiredPrograms.skip("redis-server is not version 7.0");
-        }
         Set<String> missing = commands(there);
         missing.removeAll(commands(here));
-        assertEquals(listed(), missing);
+        Set<String> missingOfRedis7 = new TreeSet<>();
+        for (String name : missing) {
+            List<?> docs = (List<?>) ((List<?>) there.call("COMMAND", "DOCS", name)).get(1);
+            if (!docs.contains("module") && ((String) docs.get(docs.indexOf("since") + 1)).matches("[1-7]\\..*")) {
+                missingOfRedis7.add(name);
+            }
+        }
+        assertEquals(listed(), missingOfRedis7);
     }
 
     private static Set<String> commands(RespTestClient server) throws IOException {

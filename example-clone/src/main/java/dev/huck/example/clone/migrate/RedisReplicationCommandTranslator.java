@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Translates the commands that a server sends to its replicas into commands that Redis 7.0 accepts from a client. A
+ * Translates the commands that a server sends to its replicas into commands that the clone accepts from a client. A
  * server replicates only commands that took effect, so their conditions were true and can be dropped.
  */
 final class RedisReplicationCommandTranslator {

@@ -56,13 +56,15 @@ public final class SetAlgebraCommands {
                     IntegerSets.inReplyOrder(context, members).forEach(reply::bulk);
                 },
                 spec -> spec.keys(1, -1, 1).help("Returns " + what + ".", "key ..."));
+        // The access flags are those of Redis 7.0, because the ACL check of a logged script receives them.
+        String access = name.equals("sinter") ? "RW" : "OW";
         table.write(
                 name + "store",
                 atLeast(2),
                 (context, command, reply) ->
                         store(context, command, reply, operation.apply(sets(context, command, 1, command.count()))),
                 spec -> spec.keys(
-                                KeySpec.at(1).access("OW", "update"),
+                                KeySpec.at(1).access(access, "update"),
                                 KeySpec.range(2, -1, 1).access("RO", "access"))
                         .flags("denyoom")
                         .help("Stores " + what + ", and returns how many.", "destination", "key ..."));
