@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -185,7 +186,11 @@ final class LogReplayer {
             if (user != null && isTried) { // The engine decides by the command's categories and keys.
                 effects.add("categories " + new TreeSet<>(spec.allCategories()));
                 for (KeySpec keys : spec.keySpecs()) {
-                    effects.add("keys " + new TreeSet<>(keys.access()) + Arrays.toString(keys.places(command)));
+                    Set<String> access = new TreeSet<>(keys.access());
+                    if (access.contains("update")) {
+                        access.removeAll(Set.of("RW", "OW")); // Either way, the command needs permission to write.
+                    }
+                    effects.add("keys " + access + Arrays.toString(keys.places(command)));
                 }
             }
             return Permission.GRANTED;

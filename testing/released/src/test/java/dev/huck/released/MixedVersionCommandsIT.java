@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,18 @@ class MixedVersionCommandsIT {
                 tostring((pcall(redis.acl_check_cmd, 'WAITAOF', 0, 0, 0)))}, ' ')
             redis.call('SET', KEYS[1], result)
             return result
+            """;
+
+    /** Stores which of the given commands and subcommands are unknown to the node's ACL check. */
+    private static final String UNKNOWN_COMMANDS_SCRIPT =
+            """
+            local unknown = {}
+            for name in ARGV[1]:gmatch('%S+') do
+                local words = {}
+                for word in name:gmatch('[^|]+') do words[#words + 1] = word end
+                if not pcall(redis.acl_check_cmd, unpack(words)) then unknown[#unknown + 1] = name end
+            end
+            return redis.call('SET', KEYS[1], table.concat(unknown, ' '))
             """;
 
     @TempDir
@@ -102,9 +115,14 @@ class MixedVersionCommandsIT {
                 assertEquals(before, node.ask("EVAL", VERSION_DEPENDENT_SCRIPT, "1", "before"));
             }
 
+            List<?> names = (List<?>) updated.ask("COMMAND", "LIST");
+            String allNames = names.stream().map(String::valueOf).collect(Collectors.joining(" "));
+            assertEquals("OK", updated.ask("EVAL", UNKNOWN_COMMANDS_SCRIPT, "1", "unknown", allNames));
+
             cluster.awaitCaughtUp();
             for (NodeProcess node : cluster.nodes()) {
                 assertEquals(before, node.ask("GET", "before"));
+                assertEquals(old.ask("GET", "unknown"), node.ask("GET", "unknown"));
             }
 
             assertEquals(0, old.terminate(), old.stderr());

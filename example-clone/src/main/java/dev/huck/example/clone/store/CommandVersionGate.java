@@ -62,7 +62,8 @@ public final class CommandVersionGate {
 
     /** Whether the command version of a log entry does not have a command of this name. */
     public static boolean lacksCommand(WriteContext context, Command command) {
-        return isBeforeRedis74(context) && Redis74Syntax.isNewCommand(command);
+        return isBeforeRedis74(context)
+                && (Redis74Syntax.isNewCommand(command) || Redis74Syntax.isNewInLogEntry(command));
     }
 
     /** Returns those of the commands whose names the command version of a log entry has. */

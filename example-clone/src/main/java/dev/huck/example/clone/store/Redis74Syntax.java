@@ -152,13 +152,6 @@ public final class Redis74Syntax {
         if (isNewCommand(command) || isNewInLogEntry(command)) {
             return CommandException.unknown(command);
         }
-        if (hasNewArity(command)) {
-            return CommandException.wrongNumberOfArguments(command);
-        }
-        return earlierOptionError(command);
-    }
-
-    private static @Nullable CommandException earlierOptionError(Command command) {
-        return null;
+        return hasNewArity(command) ? CommandException.wrongNumberOfArguments(command) : null;
     }
 }

@@ -5,7 +5,6 @@ import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
-import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -91,8 +90,7 @@ final class RedisImportStepRunner {
                 throw new CommandException("ERR the step is damaged: " + e.getMessage());
             }
             CommandSpec spec = tableOf(part, commands).spec(part);
-            boolean isTooNew = CommandVersionGate.isBeforeRedis74(context)
-                    && (Redis74Syntax.isNewCommand(part) || Redis74Syntax.isNewInLogEntry(part));
+            boolean isTooNew = CommandVersionGate.lacksCommand(context, part);
             if (spec == null
                     || isTooNew
                     || spec.flags().contains("admin")
