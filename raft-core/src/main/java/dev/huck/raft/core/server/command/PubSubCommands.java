@@ -43,7 +43,12 @@ final class PubSubCommands {
                 (client, command) -> publish(client, command, true));
         table.container("pubsub", "Tells about subscriptions in the cluster.");
         query(table, "channels", Arity.arity(1, 2), "Returns the channels that have subscribers.", "[pattern]");
-        query(table, "shardchannels", Arity.arity(1, 2), "Returns the shard channels that have subscribers.", "[pattern]");
+        query(
+                table,
+                "shardchannels",
+                Arity.arity(1, 2),
+                "Returns the shard channels that have subscribers.",
+                "[pattern]");
         query(
                 table,
                 "numsub",

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * compare all its counts.
  */
 public final class SubscriberCountReporter {
-    /** How long a client waits for the cluster before it is answered anyway. */
+    /** How long a client waits for the cluster to make progress before it is answered anyway. */
     public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -78,7 +78,7 @@ public final class SubscriberCountReporter {
     private boolean isOverdue;
 
     private long overdueAtIndex;
-    private long roundsEnded;
+    private long timeoutRestarts;
     private boolean isExpiryScheduled;
 
     /**
@@ -112,8 +112,8 @@ public final class SubscriberCountReporter {
     }
 
     /**
-     * Returns a stage that completes when the cluster counts this node's current subscribers, or after about
-     * {@link #TIMEOUT_NANOS}.
+     * Returns a stage that completes when the cluster counts this node's current subscribers, or when no update has
+     * succeeded for {@link #TIMEOUT_NANOS}.
      */
     public CompletionStage<Void> whenReported() {
         CompletableFuture<Void> reported = new CompletableFuture<>();
@@ -144,8 +144,7 @@ public final class SubscriberCountReporter {
             return;
         }
         if (isOverdue && state.index() != overdueAtIndex) {
-            isOverdue = false;
-            isTimeoutScheduled = false;
+            restartTimeout();
         }
         boolean awaitsMembers = hasLogAtStartup && state.configuration().members().isEmpty();
         if (!isCounted && !awaitsMembers) {
@@ -164,9 +163,7 @@ public final class SubscriberCountReporter {
     }
 
     private void startNextRound() {
-        roundsEnded++;
-        isOverdue = false;
-        isTimeoutScheduled = false;
+        restartTimeout();
         round.addAll(nextRound);
         nextRound.clear();
         List<CompletableFuture<Void>> ended = drain(roundWaiters);
@@ -174,11 +171,17 @@ public final class SubscriberCountReporter {
         ended.forEach(waiter -> waiter.complete(null));
     }
 
+    private void restartTimeout() {
+        timeoutRestarts++;
+        isOverdue = false;
+        isTimeoutScheduled = false;
+    }
+
     private void scheduleTimeout() {
         isTimeoutScheduled = true;
-        long endedBefore = roundsEnded;
+        long restartsBefore = timeoutRestarts;
         host.schedule(TIMEOUT_NANOS, () -> {
-            if (roundsEnded == endedBefore) {
+            if (timeoutRestarts == restartsBefore) {
                 isOverdue = true;
                 overdueAtIndex = state.index();
                 drain(roundWaiters).forEach(waiter -> waiter.complete(null));
@@ -201,6 +204,7 @@ public final class SubscriberCountReporter {
             inFlight.keys.forEach(round::remove);
             inFlight = null;
             retryNanos = MIN_RETRY_NANOS;
+            restartTimeout();
         } else if (revision != seenRevision || isCounted != wasCounted) {
             inFlight = null;
             compareAllCounts(table);

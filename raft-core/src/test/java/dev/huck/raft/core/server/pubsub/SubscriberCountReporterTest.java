@@ -168,6 +168,11 @@ class SubscriberCountReporterTest {
         TestClient client = node.connect().send("subscribe " + names + " news");
         node.manualThread.run();
         assertTrue(node.loop.submitted.iterator().next().command.encodedLength() < 600_000);
+        for (int updates = 0; updates < 2; updates++) {
+            node.manualThread.advanceTime(SECOND * 3 / 4);
+            node.commitAll();
+            assertEquals("", client.received(), "the timeout restarts with each update");
+        }
         assertTrue(settled(client).endsWith("$news :1501"));
         assertEquals(":1", publish());
     }
