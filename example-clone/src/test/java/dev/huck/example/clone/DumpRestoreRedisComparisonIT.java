@@ -47,10 +47,6 @@ class DumpRestoreRedisComparisonIT {
                                 0,
                                 bytes(redis.ask(Command.of("DUMP", key)).result()))
                         .orThrow();
-                if (name.asString().equals("long")) {
-                    // Redis 8.8 can't read an element of 16,378 bytes in the form of 7.0 to 8.0, which Huck writes.
-                    continue;
-                }
                 RedisTestData.ask(
                         redis,
                         "RESTORE",

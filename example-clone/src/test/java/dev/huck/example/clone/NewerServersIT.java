@@ -106,6 +106,7 @@ class NewerServersIT {
                 ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess node = cluster.add();
             RedisTestData.fill(source, 500);
+            ask(source, "XADD", "long", "*", "f", "x".repeat(16_378));
             sendAll(source, BEFORE);
             cluster.awaitLeader();
             try (BackgroundProgram following =
