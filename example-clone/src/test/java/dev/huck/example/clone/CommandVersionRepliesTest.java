@@ -54,6 +54,7 @@ class CommandVersionRepliesTest {
                     XTRIM s MINID x DELREF          | -ERR Invalid stream ID     | -ERR Invalid stream ID
                     XREAD STREAMS s +               | -ERR Invalid stream ID     | $s $1-0
                     XREAD STREAMS s s 0             | -ERR Unbalanced XREAD list | -ERR Unbalanced 'xread' list
+                    HSET h z 1 m 2 a 3; HSCAN h 0 MATCH m*                        | :3 $0 $m $2 | :3 $0 $m $2
                     XSETID s 1                      | +OK                        | -ERR The ID specified
                     XCLAIM s g c 0 1; XGROUP CREATECONSUMER s g c                 | :1 | :0
                     XREADGROUP GROUP g c STREAMS s >; XGROUP CREATECONSUMER s g c | null array :1 | null array :0

@@ -126,6 +126,11 @@ public final class HashValue {
                 .array();
     }
 
+    /** Returns all stored fields, only for reading. A small hash is sorted only before command version 4. */
+    public CollectionFieldMap fieldsIncludingExpired() {
+        return fields;
+    }
+
     private boolean hasPassed(long deadline) {
         return ExpiryIndex.isExpired(context, deadline);
     }

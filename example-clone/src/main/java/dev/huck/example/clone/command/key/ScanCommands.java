@@ -89,8 +89,8 @@ public final class ScanCommands {
     /** Scans the elements of one collection. As in Redis, a small collection is returned in a single page. */
     private void scan(ReadContext context, Command command, Reply reply, StoredValue.DataType kind) {
         StoredValue value = database.find(context, command.bytes(0));
-        CollectionFieldMap fields = database.fields(value, kind);
         HashValue hash = kind == StoredValue.DataType.HASH ? database.hash(context, value) : null;
+        CollectionFieldMap fields = hash == null ? database.fields(value, kind) : hash.fieldsIncludingExpired();
         ScanOptions asked = value == null
                 ? ScanOptions.of(Command.of("", "0"), 0)
                 : ScanOptions.of(command, 1, hash != null && !CommandVersionGate.isBeforeRedis74(context));
@@ -105,7 +105,7 @@ public final class ScanCommands {
             return;
         }
         byte[] from = cursors.next(context, options, keys);
-        // A page ends at a point in the sorted order, which a small hash no longer has.
+        // Since command version 4, a small hash is not sorted, so any of its fields may match the pattern.
         boolean isSorted = hash == null || !isPacked || CommandVersionGate.isBeforeRedis74(context);
         fields.visit(from, (field, marked, bytes, offset, length) -> {
             if (isSorted && !page.admits(field)) {
