@@ -41,6 +41,12 @@ class IntegerSetOrderTest {
     }
 
     @Test
+    void sortStoresAnUnsortedSetInByteOrder() {
+        node.send("SORT", "set", "BY", "nosort", "STORE", "list");
+        assertEquals(BYTEWISE, members(node.send("LRANGE", "list", 0, -1)));
+    }
+
+    @Test
     void setWithAMemberThatIsNotAnIntegerIsInByteOrder() {
         node.send("SADD", "set", "9223372036854775808");
         assertEquals(BYTEWISE, members(node.send("SMEMBERS", "set")).subList(0, 6));

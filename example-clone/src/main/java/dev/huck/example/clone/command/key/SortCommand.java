@@ -191,7 +191,12 @@ public final class SortCommand {
 
     private List<byte[]> sorted(ReadContext context, byte[] key, SortOptions options) {
         StoredValue value = database.find(context, key);
-        List<byte[]> elements = value == null ? List.of() : elements(context, value);
+        List<byte[]> elements = value == null ? List.of() : elements(value);
+        // Redis reads a set of integers in numeric order, but stores a set in byte order if it has nothing to sort by.
+        boolean storesUnsorted = options.keepsOrder() && options.store != null;
+        if (value != null && value.kind() == StoredValue.DataType.SET && !storesUnsorted) {
+            elements = IntegerSets.inReplyOrder(context, elements);
+        }
         if (options.keepsOrder()) {
             if (options.descends) {
                 elements = new ArrayList<>(elements);
@@ -212,10 +217,10 @@ public final class SortCommand {
     }
 
     /** Returns the elements of a collection in their stored order. */
-    private List<byte[]> elements(ReadContext context, StoredValue value) {
+    private List<byte[]> elements(StoredValue value) {
         return switch (value.kind()) {
             case LIST -> database.list(value).elements(IndexRange.ALL);
-            case SET -> IntegerSets.inReplyOrder(context, members(database.fields(value, StoredValue.DataType.SET)));
+            case SET -> members(database.fields(value, StoredValue.DataType.SET));
             case ZSET -> {
                 SortedSetValue members = SortedSetCommands.of(database, value);
                 yield members.members(new IndexRange(0, members.size())).stream()
