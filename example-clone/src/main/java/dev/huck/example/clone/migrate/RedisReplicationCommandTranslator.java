@@ -22,8 +22,8 @@ final class RedisReplicationCommandTranslator {
     private RedisReplicationCommandTranslator() {}
 
     /**
-     * Returns Redis 7.0 commands with the same effect. Returns the command itself if it needs no change or has no
-     * equivalent in 7.0.
+     * Returns commands with the same effect, preferably those of Redis 7.0, which a cluster with older nodes also
+     * accepts. Returns the command itself if it needs no change.
      */
     static List<Command> of(Command command) {
         return switch (command.name()) {

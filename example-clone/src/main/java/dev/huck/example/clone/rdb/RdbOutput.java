@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
  * {@link UncheckedIOException}.
  */
 public final class RdbOutput {
-    /** The RDB version that the clone writes, which is that of Redis 7.0. */
+    /** The RDB version of Redis 7.0, which the clone writes unless a hash field has a TTL. */
     static final int VERSION = 10;
 
     /** The RDB version of Redis 7.4, which the clone writes if a hash field has a TTL. */

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map of byte strings that backs a hash, set or sorted set during a command. Its fields are sorted, except those of a
- * small hash. A small map is
- * {@linkplain PackedFields packed} into the value of its key. A larger map is a collection in the {@link CollectionElementStore}, and
- * stays there when it shrinks. After a change, the caller must store {@link #content} at the key again.
+ * small hash. A small map is {@linkplain PackedFields packed} into the value of its key. A larger map is a collection
+ * in the {@link CollectionElementStore}, and stays there when it shrinks. After a change, the caller must store
+ * {@link #content} at the key again.
  */
 public final class CollectionFieldMap {
     private final CollectionElementStore elements;
@@ -122,7 +122,7 @@ public final class CollectionFieldMap {
         return old;
     }
 
-    /** Returns the field at a zero-based position in sorted order. */
+    /** Returns the field at a zero-based position in the order of the map. */
     public byte[] nth(long rank) {
         return region == null ? packed.nth((int) rank) : region.nth(rank);
     }
