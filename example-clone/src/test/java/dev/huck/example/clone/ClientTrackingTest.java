@@ -222,6 +222,25 @@ class ClientTrackingTest {
     }
 
     @Test
+    void backlogOfABlockedRedirectTargetBecomesOneMessageForAllKeys() throws Exception {
+        try (RespTestClient target = connect(CLUSTER, follower)) {
+            target.call("HELLO", 3);
+            track("BCAST PREFIX k REDIRECT " + target.call("CLIENT", "ID"));
+            target.sendRaw("BLPOP queue 0\r\n");
+            Await.until("the target is blocked", () -> stats().contains("blocked_clients:1"));
+            for (int i = 0; i < 17; i++) {
+                writer.call("SET", "k".repeat(1 << 20), i);
+            }
+            assertEquals(List.of(), messages());
+            writer.call("RPUSH", "queue", "job");
+            assertEquals(List.of("queue", "job"), target.receive());
+            assertTrue(ALL_INVALID.equals(target.receive()), "one message replaces the backlog");
+            writer.call("SET", "k", 1);
+            assertEquals(invalid("k"), target.receive());
+        }
+    }
+
+    @Test
     void invalidOptionsAreRefusedAndLeaveTrackingOff() throws IOException {
         String manyPrefixes =
                 String.join("", IntStream.range(0, 1025).mapToObj(i -> " PREFIX " + i + ":").toList());
@@ -259,7 +278,6 @@ class ClientTrackingTest {
         Await.until("no client tracks keys", () -> stats().matches("(?s).*tracking_clients:0.*total_keys:0\r.*"));
     }
 
-    /** The installation of a snapshot replaces the state machine in the same way. */
     @Test
     void rebuiltStateMachineInvalidatesAllKeysAndKeepsTracking() throws IOException {
         AtomicBoolean failsNextWrite = new AtomicBoolean();

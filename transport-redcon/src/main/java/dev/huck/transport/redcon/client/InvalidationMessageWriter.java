@@ -17,7 +17,9 @@ record InvalidationMessageWriter(RespConnection own, ClientTrackingSettings sett
         if (target == null) {
             write(own, false, sink, keys);
         } else if (!settings.isRedirectBroken()) {
-            target.socket().runLater(() -> redirect(target, keys));
+            if (target.redirectedInvalidations().add(keys)) {
+                target.socket().runLater(() -> writeRedirected(target));
+            }
         } else if (own.buffer().isResp3()) {
             sink.push(2);
             sink.text("tracking-redir-broken");
@@ -25,11 +27,15 @@ record InvalidationMessageWriter(RespConnection own, ClientTrackingSettings sett
         }
     }
 
-    /** Queues the message among the target's replies, because the engine's thread may not write to an idle connection. */
-    private static void redirect(RespConnection target, @Nullable List<byte[]> keys) {
+    /** Queues the writing among the target's replies, as the engine's thread may not write to an idle connection. */
+    private static void writeRedirected(RespConnection target) {
         Session session = target.info().session();
         if (session != null && !target.stopped() && target.socket().isOpen()) {
-            session.reply(sink -> write(target, session.isSubscribed(), sink, keys));
+            session.reply(sink -> {
+                for (List<byte[]> keys : target.redirectedInvalidations().drain()) {
+                    write(target, session.isSubscribed(), sink, keys);
+                }
+            });
             session.flush();
         }
     }

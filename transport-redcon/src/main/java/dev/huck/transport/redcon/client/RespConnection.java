@@ -26,6 +26,7 @@ public final class RespConnection implements ClientConnection {
     private final Consumer<ByteBuf> replyBytes;
     private final ClientInfo info;
     private final ClientTrafficCounters traffic;
+    private final RedirectedInvalidationQueue redirectedInvalidations = new RedirectedInvalidationQueue();
 
     private volatile boolean engineWantsInput = true;
     private volatile boolean stopped;
@@ -71,6 +72,10 @@ public final class RespConnection implements ClientConnection {
 
     ClientTrafficCounters traffic() {
         return traffic;
+    }
+
+    RedirectedInvalidationQueue redirectedInvalidations() {
+        return redirectedInvalidations;
     }
 
     ClientSocket socket() {
