@@ -80,6 +80,7 @@ final class RedisConfiguration {
         take(OUTPUT_LIMIT + " normal", this::outputLimit);
         take("tls-port", this::tls);
         take("slowlog-max-len", line -> setLocally(line, "\\d{1,18}"));
+        take("tracking-table-max-keys", line -> setLocally(line, "\\d{1,18}"));
         take("slowlog-log-slower-than", line -> setLocally(line, "-1|\\d{1,18}"));
         for (String key : List.copyOf(pending.keySet())) {
             if (key.startsWith("user ")) {

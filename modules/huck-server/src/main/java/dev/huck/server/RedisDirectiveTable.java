@@ -55,7 +55,7 @@ final class RedisDirectiveTable {
             "|",
             "include|bind|requirepass|user|timeout|maxclients|databases|notify-keyspace-events",
             "maxmemory(-policy|-samples|-clients|-eviction-tenacity)?|proto-max-bulk-len",
-            "client-(output|query)-buffer-limit|slowlog-(log-slower-than|max-len)",
+            "client-(output|query)-buffer-limit|slowlog-(log-slower-than|max-len)|tracking-table-max-keys",
             "tls-(port|cluster|replication|auth-clients(-user)?|protocols|ciphers|ciphersuites|prefer-server-ciphers)",
             "tls-((client-)?(cert-file|key-file(-pass)?)|ca-cert-(file|dir)|dh-params-file|session-cach.+)",
             // Persistence and replication, which Huck's log replaces.
@@ -66,7 +66,7 @@ final class RedisDirectiveTable {
             "(hash|list|set|zset)-max-.+|list-compress-depth|hll-sparse-max-bytes|stream-(node|idmp)-.+|array-.+",
             "lazyfree-.+|active(rehashing|defrag|-defrag-.+|-expire-effort)|lfu-.+|(dynamic-)?hz|jemalloc-bg-thread",
             "io-threads(-do-reads)?|events-per-io-thread|prefetch-batch-max-size|.+-cpulist|disable-thp",
-            "tcp-(backlog|keepalive)|max-new-(tls-)?connections-per-cycle|tracking-table-max-keys",
+            "tcp-(backlog|keepalive)|max-new-(tls-)?connections-per-cycle",
             "busy-reply-threshold|lua-time-limit|sanitize-dump-payload|locale-collate|oom-score-adj(-values)?",
             // The process and its log.
             "daemonize|supervised|pidfile|logfile|log-(timestamp-)?format|syslog-.+|crash-.+|always-show-logo",

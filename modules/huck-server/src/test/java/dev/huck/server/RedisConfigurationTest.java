@@ -44,7 +44,7 @@ class RedisConfigurationTest {
     void directivesWithAnEquivalentAreAppliedAndTheOthersAreListed() throws IOException {
         Options options = options("bind 127.0.0.2 -::1;port 6379;TIMEOUT 30;maxclients 50;save 900 1;save 60 5;"
                 + "proto-max-bulk-len 2m;client-output-buffer-limit normal 8mb 0 0;daemonize yes;masterauth x;"
-                + "client-output-buffer-limit replica 0 0 0;standalone");
+                + "client-output-buffer-limit replica 0 0 0;tracking-table-max-keys 9;standalone");
         assertEquals("127.0.0.2:6379", options.address());
         assertEquals(Duration.ofSeconds(30), options.idleTimeout());
         assertEquals(50, options.maxConnections());

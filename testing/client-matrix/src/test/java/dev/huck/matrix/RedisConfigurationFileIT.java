@@ -26,7 +26,8 @@ class RedisConfigurationFileIT {
     Path folder;
 
     private String file() throws Exception {
-        String text = "maxmemory 256mb\nmaxmemory-policy allkeys-lru\nnotify-keyspace-events Ex\nslowlog-max-len 7\n";
+        String text = "maxmemory 256mb\nmaxmemory-policy allkeys-lru\nnotify-keyspace-events Ex\nslowlog-max-len 7\n"
+                + "tracking-table-max-keys 9\n";
         return Files.writeString(folder.resolve("redis.conf"), text).toString();
     }
 
@@ -47,6 +48,7 @@ class RedisConfigurationFileIT {
                 ClusterProcesses.await("the warning", () -> node.stderr().contains(WARNING) ? true : null);
                 assertEquals("1000", setting(node, "maxmemory"));
                 assertEquals("7", setting(node, "slowlog-max-len"));
+                assertEquals("9", setting(node, "tracking-table-max-keys"));
                 assertFalse(node.stderr().contains("notify-keyspace-events applies"), node.stderr());
             }
         }
