@@ -341,7 +341,7 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** Has another member's transport answer a command. */
+    /** Sends a command to another member's transport, and returns the answer. */
     CompletableFuture<String> askTransport(RaftPeer member, Command command) {
         Division division = division().orElse(null);
         if (division == null) {

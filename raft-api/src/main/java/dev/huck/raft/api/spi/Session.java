@@ -29,7 +29,7 @@ public interface Session {
     void reply(Consumer<ReplySink> respond);
 
     /**
-     * Like {@link #reply}, but first has the other members' transports {@linkplain Transport#answerPeer answer} a
+     * Like {@link #reply}, but first asks the other members' transports to {@linkplain Transport#answerPeer answer} a
      * command, such as {@code CLIENT LIST}. A member that does not answer within a short timeout is left out.
      *
      * @param command the command

@@ -121,7 +121,7 @@ public interface ClusterAdmin {
     CompletionStage<List<Map.Entry<String, String>>> peers();
 
     /**
-     * Has the other members' transports {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
+     * Asks the other members' transports to {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
      *
      * @return the answers that arrive in time; none while a member speaks a protocol older than 4
      */
