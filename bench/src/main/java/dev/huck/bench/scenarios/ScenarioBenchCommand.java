@@ -53,6 +53,7 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
             new TlsOverheadScenario(),
             new ManyKeysScenario(),
             new RedisBenchmarkScenario(),
+            new ScriptCpuScenario(),
             new CollectionMemoryScenario(),
             new CompressionScenario(),
             new ClusterSizeScenario());

@@ -8,6 +8,7 @@ import dev.huck.harness.RespTestClient;
 import dev.huck.harness.RespTestClient.ErrorReply;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,10 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a script has exactly the permissions of its caller, on a connection to a follower. */
 class ScriptAclTest {
-    private static final String CANT = "ERR The user executing the script can't ";
-    private static final ErrorReply NO_COMMAND = new ErrorReply(CANT + "run this command or subcommand");
-    private static final ErrorReply NO_KEY =
-            new ErrorReply(CANT + "access at least one of the keys mentioned in the command arguments");
+    private static final String CANT = "ERR ACL failure in script: ";
+    private static final ErrorReply NO_KEY = new ErrorReply(CANT + "No permissions to access a key");
     /** A script that runs its arguments as a command. */
     private static final String RUN = "return redis.pcall(unpack(ARGV))";
 
@@ -61,11 +60,11 @@ class ScriptAclTest {
         assertEquals("OK", app.call("EVAL", RUN, 0, "SET", "app:1", "mine"));
         assertEquals(0L, app.call("EVAL", RUN, 0, "PUBLISH", "app:news", "hello"));
         assertEquals(NO_KEY, app.call("EVAL", RUN, 0, "SET", "other", "mine"));
-        assertEquals(NO_COMMAND, app.call("EVAL", RUN, 0, "DEL", "app:1"));
-        assertEquals(NO_COMMAND, app.call("EVAL_RO", RUN, 0, "GET", "app:1"));
-        assertEquals(NO_COMMAND, app.call("EVAL", RUN, 0, "PING"));
+        assertEquals(noCommand("äpp", "del"), app.call("EVAL", RUN, 0, "DEL", "app:1"));
+        assertEquals(noCommand("äpp", "get"), app.call("EVAL_RO", RUN, 0, "GET", "app:1"));
+        assertEquals(noCommand("äpp", "ping"), app.call("EVAL", RUN, 0, "PING"));
         assertEquals(
-                new ErrorReply(CANT + "publish to the channel mentioned in the command"),
+                new ErrorReply(CANT + "No permissions to access a channel"),
                 app.call("EVAL", RUN, 0, "PUBLISH", "news", "hello"));
         assertEquals(NO_KEY, app.call("EVALSHA", app.call("SCRIPT", "LOAD", RUN), 0, "SET", "other", "mine"));
         assertEquals("OK", owner.call("EVAL", RUN, 0, "SET", "owner", "free"), "the next script has its own rights");
@@ -129,7 +128,7 @@ class ScriptAclTest {
 
     @Test
     void scriptOfADeletedUserMayRunNoCommand() throws IOException {
-        assertEquals(NO_COMMAND, owner.call("SCRIPT-AS", "gone", "EVAL", RUN, 0, "SET", "app:1", 1));
+        assertEquals(noCommand("gone", "set"), owner.call("SCRIPT-AS", "gone", "EVAL", RUN, 0, "SET", "app:1", 1));
     }
 
     /**
@@ -172,5 +171,10 @@ class ScriptAclTest {
         owner.call("PUBLISH", "any", "is answered once this node has applied all before it");
         List<?> newest = (List<?>) ((List<?>) owner.call("ACL", "LOG", 1)).get(0);
         assertEquals(List.of("reason", "key", "context", "lua", "object", "tried"), newest.subList(2, 8));
+    }
+
+    private static ErrorReply noCommand(String user, String command) {
+        String bytes = new String(user.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return new ErrorReply(CANT + "User " + bytes + " has no permissions to run the '" + command + "' command");
     }
 }

@@ -3,12 +3,15 @@ package dev.huck.example.clone;
 import static dev.huck.example.clone.ExpectedResults.array;
 import static dev.huck.example.clone.ExpectedResults.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.command.script.ReplicatedScriptCache;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,10 +93,68 @@ class ScriptCommandsTest {
     void writesOfAScriptBeforeItsFailurePersistOnEveryNode() throws IOException {
         SynchronousTestNode follower = new SynchronousTestNode(new CloneMachine());
         String script = "for i = 1, 1e9 do redis.call('SET', KEYS[1], i) end";
+        node.send("CONFIG-SET", "script-max-steps", 1_000_000);
         assertTrue(node.send("EVAL", script, 1, "a").isError());
         node.log().forEach(follower::apply);
         assertTrue(Long.parseLong(node.send("GET", "a").asString()) > 0);
         assertEquals(node.send("GET", "a"), follower.send("GET", "a"));
+    }
+
+    @Test
+    void scriptThatHasWrittenMayKeepTwiceTheMemory() {
+        node.send("CONFIG-SET", "script-max-memory", "40mb");
+        String script = "local s = ('x'):rep(25e6) return 1";
+        assertTrue(node.send("EVAL", script, 0).toString().contains("keeps more than 20 MB"));
+        assertEquals(new Result.Int(1), node.send("EVAL", "redis.call('SET', 'a', 1) " + script, 0));
+    }
+
+    @Test
+    @Tag("long")
+    void scriptThatHasWrittenRunsPastTheStepLimitOfOtherScripts() {
+        String script = "local s = ('x'):rep(1e6) for i = 1, 4e5 do s:find('y', 1, true) end return 1";
+        assertTrue(node.send("EVAL", script, 0).toString().contains("more than 5000000000 steps"));
+        assertEquals(new Result.Int(1), node.send("EVAL", "redis.call('SET', 'a', 1) " + script, 0));
+    }
+
+    @Test
+    void entriesOfTheReleasedVersionKeepTheirSandboxAfterAnUpgrade() throws IOException {
+        String script = "return {redis.REDIS_VERSION, redis.pcall('BLPOP', 'none', 0) and 'refused' or 'empty'}";
+        Result released = array(bulk("7.0.15"), bulk("refused"));
+        node.version(CommandVersionGate.SCRIPTS_VERSION);
+        String sha = node.send("SCRIPT", "LOAD", script).asString();
+        assertEquals(released, node.send("EVALSHA", sha, 0));
+        node.send("EVAL", "return redis.call('SET', 'old', 0.1)", 0);
+        node.version(CommandVersionGate.REDIS_7_4_VERSION);
+        assertEquals(array(bulk("7.4.0"), bulk("empty")), node.send("EVALSHA", sha, 0));
+        node.send("EVAL", "return server.call('SET', 'new', 0.1)", 0);
+        SynchronousTestNode replayed = new SynchronousTestNode(new CloneMachine());
+        node.log().forEach(replayed::apply);
+        assertEquals(array(bulk("0.10000000000000001"), bulk("0.1")), replayed.send("MGET", "old", "new"));
+    }
+
+    @Test
+    void restoredLibraryHasTheFunctionsThatItRegisteredWhenItWasLoaded() throws IOException {
+        String library = "#!lua name=NAME\nredis.register_function{function_name = 'NAME',"
+                + " description = redis.REDIS_VERSION, callback = function() return redis.REDIS_VERSION end}";
+        node.version(CommandVersionGate.SCRIPTS_VERSION);
+        node.send("FUNCTION", "LOAD", library.replace("NAME", "old"));
+        node.version(CommandVersionGate.REDIS_7_4_VERSION);
+        node.send("FUNCTION", "LOAD", library.replace("NAME", "new"));
+        SynchronousTestNode restored = SynchronousTestNode.restored(node.snapshot());
+        assertEquals(node.send("FUNCTION", "LIST", "WITHCODE"), restored.send("FUNCTION", "LIST", "WITHCODE"));
+        assertEquals(bulk("7.4.0"), restored.send("FCALL", "old", 0));
+    }
+
+    @Test
+    void limitsOfScriptsCannotBeSetBeforeTheUpgrade() throws IOException {
+        node.version(CommandVersionGate.SCRIPTS_VERSION);
+        node.send("CONFIG-SET", "maxmemory", "1gb");
+        assertTrue(node.send("CONFIG-SET", "script-max-steps", 1_000_000).isError());
+        node.hasJustStarted();
+        assertEquals(
+                new Result.Error("ERR there is no such setting"),
+                node.send("CONFIG-SET", "script-max-steps", 1_000_000));
+        assertFalse(new String(node.snapshot(), StandardCharsets.ISO_8859_1).contains("script-max"));
     }
 
     @Test
@@ -147,7 +208,7 @@ class ScriptCommandsTest {
                 new Result.Int(6),
                 restored.send(
                         "EVALSHA",
-                        ReplicatedScriptCache.name("return 6".getBytes(java.nio.charset.StandardCharsets.UTF_8)),
+                        ReplicatedScriptCache.name("return 6".getBytes(StandardCharsets.UTF_8)),
                         0));
         assertEquals(new Result.Int(7), restored.send("FCALL", "f", 0));
         assertEquals(OK, restored.send("SCRIPT", "FLUSH"));

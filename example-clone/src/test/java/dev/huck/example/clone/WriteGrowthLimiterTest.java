@@ -26,6 +26,13 @@ class WriteGrowthLimiterTest {
     }
 
     @Test
+    void scriptMayExceedTheGrowthLimitIfTheHeapHasRoom() {
+        node.send("CONFIG-SET", "heap-size", "4gb");
+        String script = "for i = 1, 18 do redis.call('SETRANGE', 'k' .. i, ARGV[1], 'x') end";
+        assertFalse(node.send("EVAL", script, 0, LENGTH).isError());
+    }
+
+    @Test
     void transactionSharesTheGrowthLimitWithItsScriptsAndMayStillDelete() {
         node.line("SELECT 1");
         node.line("MULTI");

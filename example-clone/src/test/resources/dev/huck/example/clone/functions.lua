@@ -189,7 +189,7 @@ redis.register_function("c",function() x=1 end)
 redis.register_function("d",function() return KEYS end)
 redis.register_function("e",function() error("boo") end)
 redis.register_function("h",function() return redis.call("nosuch") end)
-redis.register_function("gl",function() local t={} for k in pairs(_G) do t[#t+1]=k end table.sort(t) return t end)
+redis.register_function("gl",function() local t={} for k in pairs(_G) do t[#t+1]=k~="server" and k or nil end table.sort(t) return t end)
 redis.register_function("rd",function() local t={} for k in pairs(redis) do t[#t+1]=k end table.sort(t) return t end)
 --
 fcall a 0
@@ -358,7 +358,7 @@ redis.register_function("c",function() x=1 end)
 redis.register_function("d",function() return KEYS end)
 redis.register_function("e",function() error("boo") end)
 redis.register_function("h",function() return redis.call("nosuch") end)
-redis.register_function("gl",function() local t={} for k in pairs(_G) do t[#t+1]=k end table.sort(t) return t end)
+redis.register_function("gl",function() local t={} for k in pairs(_G) do t[#t+1]=k~="server" and k or nil end table.sort(t) return t end)
 redis.register_function("rd",function() local t={} for k in pairs(redis) do t[#t+1]=k end table.sort(t) return t end)
 --
 fcall a 0

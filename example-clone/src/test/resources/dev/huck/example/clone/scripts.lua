@@ -48,9 +48,7 @@ return redis.replicate_commands()
 --
 return redis.breakpoint()
 --
-return redis.REDIS_VERSION
---
-return redis.REDIS_VERSION_NUM
+return type(redis.REDIS_VERSION)
 --
 return {redis.call("set","a","b")}
 --
@@ -67,6 +65,8 @@ return redis.call("publish","a","b")
 return redis.call("auth","x")
 --
 return redis.call("blpop","nil",0)
+--
+return redis.call("wait",0,0)
 --
 return redis.call("set","a",1.5)
 --
@@ -109,8 +109,6 @@ return type(redis.call("get","nokey"))
 return redis.acl_check_cmd("set","a","b")
 --
 return redis.call("quit")
---
-return redis.call("wait",0,0)
 --
 return redis.call("ping")
 --
@@ -359,7 +357,7 @@ return redis.pcall("nosuch").err
 --
 return redis.call("script","kill")
 --
-return redis.REDIS_VERSION_NUM == 0x0007000f
+return redis.REDIS_VERSION_NUM >= 0x00070400
 --
 return cjson.encode({1,2,{a=1}})
 --

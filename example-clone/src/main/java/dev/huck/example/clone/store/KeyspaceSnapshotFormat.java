@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +68,7 @@ public final class KeyspaceSnapshotFormat {
         }
         writeChanges(image.watchVersions(), out);
         out.writeLong(image.trackedSince());
-        Map<String, String> settings = new TreeMap<>(image.settings().all());
+        Map<String, String> settings = image.settings().stored();
         out.writeByte(settings.size());
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             out.writeUTF(setting.getKey());

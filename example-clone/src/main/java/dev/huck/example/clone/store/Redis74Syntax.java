@@ -3,6 +3,7 @@ package dev.huck.example.clone.store;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +153,18 @@ public final class Redis74Syntax {
         if (isNewCommand(command) || isNewInLogEntry(command)) {
             return CommandException.unknown(command);
         }
+        if (command.name().equals("config-set") && namesNewSetting(command)) {
+            return new CommandException("ERR there is no such setting");
+        }
         return hasNewArity(command) ? CommandException.wrongNumberOfArguments(command) : null;
+    }
+
+    private static boolean namesNewSetting(Command changes) {
+        for (int i = 0; i < changes.count(); i += 2) {
+            if (ReplicatedSettings.SINCE_REDIS_7_4.contains(changes.string(i).toLowerCase(Locale.ROOT))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

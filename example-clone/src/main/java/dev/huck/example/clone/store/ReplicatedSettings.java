@@ -5,6 +5,8 @@ import dev.huck.raft.api.CommandException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,9 @@ import java.util.stream.Collectors;
  * @param heapSize the heap size of a node in bytes, for {@link CommandHeapGuard}; 0 if unknown
  * @param redeliverAfter the milliseconds after which popped elements are pushed back unless the client's node has
  *     confirmed the reply; 0 for never
+ * @param scriptMaxSteps the steps after which a script is stopped even if it has written
+ * @param scriptMaxMemory the bytes of memory above which a script is stopped even if it has written; 0 to follow the
+ *     heap size
  */
 public record ReplicatedSettings(
         String events,
@@ -28,7 +33,9 @@ public record ReplicatedSettings(
         int samples,
         long streamBlock,
         long heapSize,
-        long redeliverAfter) {
+        long redeliverAfter,
+        long scriptMaxSteps,
+        long scriptMaxMemory) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
@@ -36,11 +43,16 @@ public record ReplicatedSettings(
     public static final String STREAM_BLOCK = "stream-node-max-entries";
     public static final String HEAP_SIZE = "heap-size";
     public static final String REDELIVER_AFTER = "redeliver-after";
+    private static final String SCRIPT_MAX_STEPS = "script-max-steps";
+    private static final String SCRIPT_MAX_MEMORY = "script-max-memory";
+    /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
+    static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
 
     /** The default is 10 eviction samples. Redis samples only 5 keys, but it also keeps a pool of good candidates. */
     public static final ReplicatedSettings DEFAULT =
-            new ReplicatedSettings("", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000);
+            new ReplicatedSettings("", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000, 100_000_000_000L, 0);
 
+    private static final long MIN_SCRIPT_STEPS = 1_000_000;
     private static final int MAX_SAMPLES = 64;
     /** A shorter timeout would expire before a healthy node has confirmed a pop, and was probably meant in seconds. */
     private static final long MIN_REDELIVERY_MILLIS = 1000;
@@ -84,7 +96,18 @@ public record ReplicatedSettings(
                 HEAP_SIZE,
                 Long.toString(heapSize),
                 REDELIVER_AFTER,
-                Long.toString(redeliverAfter));
+                Long.toString(redeliverAfter),
+                SCRIPT_MAX_STEPS,
+                Long.toString(scriptMaxSteps),
+                SCRIPT_MAX_MEMORY,
+                Long.toString(scriptMaxMemory));
+    }
+
+    /** Returns the settings for a snapshot, without new settings at their defaults, which older releases refuse. */
+    Map<String, String> stored() {
+        Map<String, String> stored = new TreeMap<>(all());
+        SINCE_REDIS_7_4.forEach(name -> stored.remove(name, DEFAULT.all().get(name)));
+        return stored;
     }
 
     /** Returns a copy with the changes from a command whose arguments alternate between names and values. */
@@ -115,7 +138,16 @@ public record ReplicatedSettings(
                 name.equals(SAMPLES) ? samples(value) : samples,
                 name.equals(STREAM_BLOCK) ? streamBlock(value) : streamBlock,
                 name.equals(HEAP_SIZE) ? size(name, value) : heapSize,
-                name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter);
+                name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter,
+                name.equals(SCRIPT_MAX_STEPS) ? scriptSteps(value) : scriptMaxSteps,
+                name.equals(SCRIPT_MAX_MEMORY) ? size(name, value) : scriptMaxMemory);
+    }
+
+    private static long scriptSteps(String value) {
+        if (!value.matches("\\d{1,18}") || Long.parseLong(value) < MIN_SCRIPT_STEPS) {
+            throw invalidValue(SCRIPT_MAX_STEPS, "argument must be a number of at least " + MIN_SCRIPT_STEPS);
+        }
+        return Long.parseLong(value);
     }
 
     /** Parses a memory size. As in Redis, 1k is 1,000 bytes and 1kb is 1,024 bytes. */

@@ -2,6 +2,7 @@ package dev.huck.script.lua;
 
 import dev.huck.raft.api.spi.ScriptEngine;
 import dev.huck.raft.api.spi.ScriptEngineProvider;
+import dev.huck.script.lua.legacy.LegacyLuaEngine;
 import java.io.IOException;
 
 /** Opens a Lua script engine for a state machine. */
@@ -16,6 +17,15 @@ public final class LuaEngineProvider implements ScriptEngineProvider {
 
     @Override
     public ScriptEngine open() throws IOException {
-        return new LuaEngine(new LuaInterpreter(NativeLuaLoader.open()));
+        return new LegacyLuaEngine();
+    }
+
+    @Override
+    public ScriptEngine open(int revision) throws IOException {
+        return switch (revision) {
+            case 1 -> open();
+            case 2 -> new LuaEngine();
+            default -> throw new IOException("this build has revisions 1 and 2 of the Lua engine, not " + revision);
+        };
     }
 }

@@ -75,7 +75,6 @@ local function registerFunction(...)
     end
   end
   name = tostring(name)
-  sandbox.limits.spendOnText(name)
   if not find(name, "^[%w_]+$") then
     problem("Library names can only contain letters, numbers, or underscores(_) and must be at least one character long")
   elseif callbacks[name] then
@@ -96,7 +95,8 @@ setmetatable(loading, {__index = missing})
 -- The environment that all libraries share: the loading API during a load, and the globals of scripts afterwards.
 local surroundings = {}
 local around = sandbox.face(surroundings)
-local whileLoading = {__index = setmetatable({redis = sandbox.face(loading)}, {__index = missing})}
+local loadingFace = sandbox.face(loading)
+local whileLoading = {__index = setmetatable({redis = loadingFace, server = loadingFace}, {__index = missing})}
 local whileCalling = {__index = sandbox.withoutKeys()}
 
 local function load(library)
@@ -122,8 +122,10 @@ end
 
 function sandbox.call(library, name, keys, arguments)
   sandbox.begin()
-  return sandbox.finish(sandbox.checkReply(xpcall(function()
+  return sandbox.finish(xpcall(function()
     load(library)
-    return callbacks[name](keys, arguments)
-  end, sandbox.explain)))
+    -- A library that an earlier release has loaded may have chosen its functions by the version of Redis.
+    local callback = callbacks[name] or problem("the library no longer registers this function; load it again")
+    return callback(keys, arguments)
+  end, sandbox.explain))
 end

@@ -4,8 +4,7 @@
 -- length of a table with gaps. So a handle is stored instead: a light userdata, numbered in the order of first use.
 local sandbox = ...
 local behind, complain, globals, helpers, misuse = sandbox.behind, sandbox.complain, sandbox.globals, sandbox.helpers, sandbox.misuse
-local newHandle, objectTypes, spend = sandbox.java.handle, sandbox.objectTypes, sandbox.spend
-local pin, spendOnNext, spendOnPass = sandbox.pin, sandbox.spendOnNext, sandbox.spendOnPass
+local newHandle, objectTypes = sandbox.java.handle, sandbox.objectTypes
 local error, getmetatable, next, rawget, rawset, setmetatable, type =
   error, debug.getmetatable, next, rawget, rawset, setmetatable, type
 
@@ -21,12 +20,16 @@ function sandbox.forgetKeys()
   end
 end
 
+-- Returns the objects that stay alive until the script ends, because they have handles.
+function sandbox.pinned()
+  return count > 0 and objects
+end
+
 -- Returns the value that is stored for a key: a handle for an object, and otherwise the key itself.
 local function stored(key)
   if not objectTypes[type(key)] then
     return key
   elseif not handles[key] then
-    spend(50)
     count = count + 1
     if count == 1 then
       setmetatable(helpers.HANDLES, {__index = handles})
@@ -68,19 +71,7 @@ function helpers.GET(value, key)
   return rawget(table, handles[key])
 end
 
-helpers.KEY_TYPES = {string = true}
-for kind in next, objectTypes do
-  helpers.KEY_TYPES[kind] = true
-end
-
--- Called before a key of one of the KEY_TYPES is stored. Returns whether this function has done the store itself.
 function helpers.SET(value, key, member)
-  if type(key) == "string" then
-    if getmetatable(value) then
-      pin(key)
-    end
-    return false
-  end
   local handle = stored(key)
   local table, handler = follow(value, handle, "__newindex", "settable")
   if handler then
@@ -88,7 +79,6 @@ function helpers.SET(value, key, member)
   else
     rawset(table, handle, member)
   end
-  return true
 end
 
 function globals.rawget(table, key)
@@ -99,16 +89,11 @@ function globals.rawset(table, key, value)
   if behind[table] then
     error("Attempt to modify a readonly table", 0)
   end
-  helpers.STORED(table, key, value)
-  if getmetatable(table) then
-    pin(key)
-  end
   return rawset(table, stored(key), value)
 end
 
 local function scriptsNext(table, key)
   local following, value = next(behind[table] or table, handles[key] or key)
-  spendOnNext(table, handles[key] or key, following)
   if following == nil then
     return nil
   end
@@ -120,15 +105,6 @@ function globals.pairs(table)
   if type(table) ~= "table" then
     misuse(1, "pairs", "table expected, got " .. (table == nil and "no value" or type(table)))
   end
-  return scriptsNext, table, nil
-end
-
--- Called when a loop begins. Returns the loop's iterator: Lua's own next where that is safe, as it takes far fewer steps.
--- No script can obtain that function from the loop's hidden variable.
-function helpers.ITERATOR(iterator, table, key)
-  if iterator == scriptsNext and key == nil and count == 0 and not behind[table] then
-    spendOnPass(table)
-    return next
-  end
-  return iterator
+  -- Lua's own function is faster. A loop must not add keys to its table, so it cannot meet a handle that is created later.
+  return count == 0 and not behind[table] and next or scriptsNext, table, nil
 end

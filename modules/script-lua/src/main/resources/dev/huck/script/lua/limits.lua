@@ -1,118 +1,130 @@
--- Counts a script's steps, and stops the script when it exceeds a limit.
+-- Counts a script's work, collects its garbage, and stops the script at a limit. ScriptBudget.java makes the decisions.
+--
+-- A script can observe a collection: weak tables are emptied, and a key that is removed and set again moves in its table. So
+-- Lua's automatic collector is stopped, and collections run between scripts, or after the same work on every node.
 local sandbox = ...
 local java = sandbox.java
-local create, resume, sethook, find = coroutine.create, coroutine.resume, debug.sethook, string.find
-local error, select, type = error, select, type
+local create, resume, sethook = coroutine.create, coroutine.resume, debug.sethook
+local collectgarbage, error, format, type = collectgarbage, error, string.format, type
 
-local STEPS = 10000 -- steps between two checks of the limits
-local FIRST = 1000 -- steps of a coroutine until the first check, which are charged in advance
-local LATE = 20 * STEPS -- a charge of this many steps triggers a check at once
-local COLLECTION = 1000000 -- steps until the first check of a script's retained memory; later checks are farther apart
-local BYTES = 50 -- bytes that count as one step
-local VALUE = 4 -- steps for each value in a list of values; only this charge bounds the memory of slots that hold nil
-local DEEPEST = 4 -- maximum nesting of coroutines, as each takes some of the thread's stack
+local INTERVAL = 20000 -- instructions between two checks
+local COROUTINE_INTERVAL = 500 -- the same in a coroutine, which may end before its next check
+local LATE = 4 * 1024 * 1024 -- this many bytes or steps trigger a check at once
+local SLACK = 512 -- kilobytes of garbage that earlier scripts may leave, in addition to as many as are in use
 
 local limits = {}
 sandbox.limits = limits
 
-local steps, due, collection, reason
-local weight, extra -- the surcharge on each step for table keys with the same hash; and the total surcharge so far
-local threads, depth -- the main thread and the nested coroutines that have not yielded
+local instructions, steps, bytes = 0, 0, 0 -- the work that Java has not been told yet
+local reason -- why the script was stopped
+local threads, depth = {[0] = java.main}, 0 -- the main thread and the nested coroutines that have not yielded
+local live = 0 -- the kilobytes in use after the last collection
 
-local function stop()
+local function collect()
+  collectgarbage("collect")
+  collectgarbage("stop") -- Each collection restarts the automatic collector.
+  live = collectgarbage("count")
+end
+collect()
+
+local function raise()
   error(reason, 0)
 end
 
-local function finally(why)
+local function stop(why)
   reason = why
-  sethook(stop, "", 1) -- raise the error at every step, so that the script cannot catch it
-  stop()
+  sethook(raise, "", 1) -- Raise the error at every instruction, so that the script cannot catch it.
+  raise()
 end
-limits.finally = finally
 
-local function look()
-  if reason then
-    finally(reason) -- The script was stopped inside a coroutine.
+-- Measures retained memory by a walk. Unlike Lua's own count, the result is the same on all nodes, and it is never larger.
+local function keepsMoreThan(most)
+  if live * 1024 <= most then
+    return false
   end
-  steps = steps + STEPS
-  due = steps + LATE
-  extra = extra + weight * STEPS
-  local spent, colliding = java.spent()
-  local all = steps + spent
-  if all + colliding + extra >= java.most then
-    finally(colliding + extra > all and java.tooManyCollisions or "the script took too many steps")
-  elseif all >= collection then
-    collection = all + COLLECTION + all / 32
-    local mayGoOn, emptied = sandbox.collect(threads)
-    if not mayGoOn then
-      finally("the script keeps more than 256 MB of memory")
+  local seen = {}
+  return sandbox.walk(threads, function(text)
+    if seen[text] then
+      return 0
     end
-    steps = steps + emptied
-    weight = sandbox.collisions.weigh(threads, all + colliding)
-  end
-  sethook(look, "", STEPS) -- Restart the count, as Lua has counted the steps of this hook too.
+    seen[text] = true
+    return 24 + #text
+  end, most) > most
 end
 
-function sandbox.lookNow()
-  sethook(look, "", 1)
+local isEarly = false -- whether other work than instructions has triggered the next check
+
+local function check()
+  if reason then
+    stop(reason) -- The script was stopped inside a coroutine.
+  end
+  local interval = depth > 0 and COROUTINE_INTERVAL or INTERVAL
+  local maxSteps, maxMemory = java.check(isEarly and instructions or instructions + interval, steps, bytes)
+  instructions, steps, bytes, isEarly = 0, 0, 0, false
+  if maxSteps then
+    stop(format("the script took more than %.0f steps;", maxSteps))
+  elseif maxMemory then
+    collect()
+    -- Not every node needs the walk, so it runs in a coroutine of its own, where it leaves no trace.
+    if sandbox.aside(keepsMoreThan, maxMemory) then
+      stop(format("the script keeps more than %d MB of memory;", maxMemory / 2 ^ 20))
+    end
+  end
+  sethook(check, "", interval) -- Restart the count, as Lua has counted the instructions of this hook too.
+end
+
+local function checkSoon()
+  isEarly = true
+  sethook(check, "", 1)
+end
+sandbox.checkSoon = checkSoon
+
+-- Collects the garbage of earlier scripts if there is enough of it.
+function sandbox.tidy()
+  if collectgarbage("count") > 2 * live + SLACK then
+    collect()
+  end
 end
 
 function limits.begin()
-  steps, due, collection, reason, threads, depth = 0, LATE, COLLECTION, nil, {[0] = java.main}, 0
-  weight, extra = 0, 0
-  sandbox.collisions.begin()
+  instructions, steps, bytes, isEarly = 0, 0, 0, false
+  if depth > 0 then -- An error in resume has skipped the end of limits.resume.
+    threads, depth = {[0] = java.main}, 0
+  end
   sandbox.tidy()
-  sethook(look, "", STEPS)
+  sethook(check, "", INTERVAL)
 end
 
--- Charges extra steps for an operation that takes much time or memory in one Lua instruction.
-local function spend(more)
+-- Returns the steps that the script has taken up to the last check.
+limits.steps = java.steps
+
+-- Charges for an operation that takes much time in one instruction.
+function sandbox.spend(more)
   steps = steps + more
-  if steps >= java.most then
-    finally("the script took too many steps")
-  elseif steps >= due then
-    sandbox.lookNow()
+  if steps > LATE then
+    checkSoon()
   end
 end
-limits.spend = spend
 
--- Returns the number of steps that the script has left.
-function limits.left()
-  return java.most - steps
+-- Charges for memory that one instruction has allocated.
+function limits.allocate(more)
+  bytes = bytes + more
+  if bytes > LATE then
+    checkSoon()
+  end
 end
 
--- Charges for reading a long string.
 function limits.spendOnText(text)
-  if type(text) == "string" and #text > BYTES then
-    spend(#text / 4)
-  end
-end
-
--- Charges for comparing two strings, which ends with the shorter string.
-function limits.spendOnShorter(one, other)
-  if type(one) == "string" and type(other) == "string" then
-    limits.spendOnText(#one < #other and one or other)
-  end
-end
-
--- Charges for a list of values, and returns the values.
-function limits.spendOn(...)
-  spend(VALUE * select("#", ...))
-  return ...
-end
-
--- Charges for an error that the script has caught. Its text may be long, and on a full stack the limit check itself may have failed.
-function limits.caught(problem)
-  if type(problem) == "string" then
-    local isOverflow = problem == "error in error handling" or find(problem, "stack overflow", -14, true)
-    spend(#problem / BYTES + (isOverflow and STEPS or 0))
+  if type(text) == "string" then
+    sandbox.spend(#text / 16)
   end
 end
 
 function limits.create(body)
   local new = create(body)
-  sethook(new, look, "", FIRST)
-  spend(FIRST)
+  sethook(new, check, "", COROUTINE_INTERVAL)
+  instructions = instructions + COROUTINE_INTERVAL
+  limits.allocate(1000)
   sandbox.holds[new] = body
   return new
 end
@@ -121,9 +133,8 @@ local function resumed(before, ok, ...)
   local other = threads[before + 1]
   threads[before + 1], depth = nil, before
   if reason then
-    finally(reason)
+    stop(reason)
   elseif not ok then
-    limits.caught((...))
     return false, sandbox.relocated((...), other)
   end
   return ok, ...
@@ -132,10 +143,7 @@ end
 function limits.resume(other, ...)
   if type(other) ~= "thread" then
     return resume(other) -- raises Lua's own error
-  elseif depth == DEEPEST then
-    return false, "C stack overflow"
   end
-  local _ = {...} -- Keep the arguments on the stack, so that they count as retained memory.
   depth = depth + 1
   threads[depth] = other
   return resumed(depth - 1, resume(other, ...))

@@ -1,69 +1,46 @@
 -- The math functions and the operators ^ and %, with bit-identical results on every processor.
 local sandbox = ...
-local java, maths, misuse, spend = sandbox.java, sandbox.behind[sandbox.globals.math], sandbox.misuse, sandbox.spend
-local spendOnText = sandbox.limits.spendOnText
-local floor, ldexp, select, tonumber, type = math.floor, math.ldexp, select, tonumber, type
+local complain, int, java, misuse, small = sandbox.complain, sandbox.int, sandbox.java, sandbox.misuse, sandbox.small
+local floor, ldexp, pow, select, tonumber, type = math.floor, math.ldexp, java.math.pow, select, tonumber, type
 
-local POWER = 100 -- the steps charged for a power
-
--- Checks that the given number of arguments are numbers, or strings that Lua converts to numbers.
-local function checkNumbers(name, count, ...)
-  local values = {...}
-  for i = 1, count do
-    local value = values[i]
-    if type(value) ~= "number" then
-      spendOnText(value)
-      if not tonumber(value) then
-        misuse(i, name, "number expected, got " .. (i > select("#", ...) and "no value" or type(value)))
-      end
-    end
-  end
-end
-sandbox.checkNumbers = checkNumbers
-
--- Java computes the functions whose last bit is platform-dependent, and Lua the others. These wrappers check the arguments.
-for _, name in ipairs({
-  "abs", "acos", "asin", "atan", "ceil", "cos", "cosh", "deg", "exp", "floor", "frexp", "log", "log10", "modf", "rad", "sin", "sinh",
-  "sqrt", "tan", "tanh",
-}) do
-  local operation = java[name] or math[name]
-  maths[name] = function(...)
-    if type((...)) ~= "number" then
-      checkNumbers(name, 1, ...)
-    end
-    return operation(...)
-  end
+-- Java computes the functions whose last bit depends on the platform.
+local maths = sandbox.addCopy("math")
+for name, operation in next, java.math do
+  maths[name] = operation
 end
 
-local function binary(name, operation, steps)
-  maths[name] = function(...)
-    checkNumbers(name, 2, ...)
-    spend(steps)
-    return operation(...)
-  end
+function maths.ldexp(fraction, exponent)
+  return ldexp(fraction, int(exponent))
 end
-binary("atan2", java.atan2, 0)
-binary("pow", java.pow, POWER)
-binary("fmod", math.fmod, 0)
-binary("mod", math.fmod, 0)
-binary("ldexp", function(fraction, exponent)
-  return ldexp(fraction, sandbox.int(exponent))
-end, 0)
 
-for _, name in ipairs({"max", "min"}) do
-  local operation = math[name]
-  maths[name] = function(...)
-    local count = select("#", ...)
-    checkNumbers(name, count > 0 and count or 1, ...)
-    return operation(...)
+function maths.random(...)
+  local count, low, high = select("#", ...), ...
+  local part = java.random()
+  if count == 0 then
+    return part
+  elseif count == 1 then
+    low, high = 1, low
+  elseif count > 2 then
+    complain("wrong number of arguments")
   end
+  low, high = small[low] or int(low), small[high] or int(high)
+  if type(low) ~= "number" then
+    misuse(1, "random", "number expected, got " .. type(low))
+  elseif type(high) ~= "number" then
+    misuse(count, "random", "number expected, got " .. type(high))
+  elseif low > high then
+    misuse(count, "random", "interval is empty")
+  end
+  return floor(part * (high - low + 1)) + low
 end
+maths.randomseed = java.randomseed
 
 -- The operators return nothing for an operand that is not a number; Lua then calls a metamethod or raises an error.
 function sandbox.helpers.POWER(base, exponent)
-  if tonumber(base) and tonumber(exponent) then
-    spend(POWER)
-    return java.pow(base, exponent)
+  if base == 2 and small[exponent] then
+    return ldexp(1, exponent)
+  elseif tonumber(base) and tonumber(exponent) then
+    return exponent == 2 and base * base or pow(base, exponent)
   end
 end
 

@@ -1,95 +1,85 @@
--- Lua's table functions, with the work that C does for each element charged as steps.
+-- Lua's table functions. Those that visit many elements in one instruction are charged.
 local sandbox = ...
-local behind, globals, tables, limits = sandbox.behind, sandbox.globals, sandbox.tables, sandbox.limits
-local asText, built, complain, int, need = sandbox.asText, sandbox.built, sandbox.complain, sandbox.int, sandbox.need
-local spend, spendOn, stored = limits.spend, limits.spendOn, sandbox.helpers.STORED
-local concat, foreachi, insert, maxn, remove, sort = table.concat, table.foreachi, table.insert, table.maxn, table.remove, table.sort
-local error, getinfo, next, rawget, select, tostring, type, unpack = error, debug.getinfo, next, rawget, select, tostring, type, unpack
+local allocate, join, spend = sandbox.limits.allocate, sandbox.java.join, sandbox.spend
+local asText, behind, complain, globals, int, small =
+  sandbox.asText, sandbox.behind, sandbox.complain, sandbox.globals, sandbox.int, sandbox.small
+local concat, insert, remove, sort = table.concat, table.insert, table.remove, table.sort
+local error, find, rawget, type, unpack = error, string.find, rawget, type, unpack
 
-local MOVES = 4 -- moved elements that count as one step
+local BATCH = 1000 -- a longer list is concatenated in parts, because Lua would copy the result many times
+local MAX_RESULTS = 8000 -- as in Lua
+
+local tables = sandbox.addCopy("table")
+sandbox.tables = tables
 
 -- Returns the first and last index of a range of a list; nothing if Lua will reject the arguments.
 local function range(list, from, to)
   if type(list) == "table" then
-    from, to = from == nil and 1 or int(from), to == nil and #list or int(to)
+    from, to = from == nil and 1 or small[from] or int(from), to == nil and #list or small[to] or int(to)
     if type(from) == "number" and type(to) == "number" then
       return from, to
     end
   end
 end
 
-function tables.concat(list, separator, from, to)
-  separator = asText(separator)
-  local first, last = range(list, from, to)
-  if not first or separator and type(separator) ~= "string" and type(separator) ~= "number" then
-    return concat(list, separator, from, to)
-  end
-  local length, hasNan = separator and #tostring(separator) * (last - first) or 0, false
-  for i = first, last do
-    local value = rawget(list, i)
-    if type(value) == "string" then
-      length = length + #value
-    elseif type(value) == "number" then
-      length, hasNan = length + 20, hasNan or value ~= value
-    else
-      length = length - (separator and #tostring(separator) * (last - i) or 0)
-      need(length)
-      spend(length / 4) -- Lua concatenates these elements before it raises the error.
-      break
-    end
-  end
-  need(length)
-  if hasNan then
+local function concatBatch(list, separator, first, last)
+  local text = concat(list, separator, first, last)
+  if find(text, "nan", 1, true) then -- The text of NaN depends on the processor.
     local copy = {}
     for i = first, last do
       copy[i] = asText(rawget(list, i))
     end
-    list = copy
+    text = concat(copy, separator, first, last)
   end
-  return built(concat(list, separator, first, last))
+  return sandbox.built(text)
+end
+
+function tables.concat(list, separator, from, to)
+  separator = asText(separator)
+  local first, last = range(list, from, to)
+  if not first then
+    return concat(list, separator, from, to) -- raises Lua's own error
+  elseif last - first < BATCH then
+    return concatBatch(list, separator, first, last)
+  end
+  local parts, length, size = {}, 0, BATCH + (last - first - (last - first) % BATCH) / BATCH
+  for at = first, last, size do
+    local part = concatBatch(list, separator, at, at + size > last and last or at + size - 1)
+    parts[#parts + 1] = at > first and separator or ""
+    parts[#parts + 1] = part
+    length = length + #part
+    spend(10 * size)
+    sandbox.need(length)
+  end
+  return sandbox.count(join(unpack(parts)))
 end
 
 -- Charges for the elements that have to move, and returns the index.
 local function moving(list, place)
-  place = int(place)
+  place = small[place] or int(place)
   if type(list) == "table" and type(place) == "number" and place < #list then
-    spend((#list - place) / MOVES)
+    spend(#list - place)
   end
   return place
 end
 
 function tables.insert(list, ...)
+  local place, value = ...
   if behind[list] then -- Lua's own function would bypass the read-only proxy.
     error("Attempt to modify a readonly table", 0)
-  elseif select("#", ...) == 2 then
-    local place, value = ...
-    return insert(list, moving(list, place), value)
+  elseif value ~= nil then
+    return insert(list, moving(list, place), select(2, ...))
   end
   return insert(list, ...)
 end
 
 function tables.remove(list, place)
-  place = place and int(place)
-  stored(list, nil, nil) -- no key is passed, as the list only gets shorter
-  return remove(list, type(place) == "number" and place > 0 and moving(list, place) or place)
+  return remove(list, place and moving(list, place))
 end
 
-function sandbox.helpers.COPY(arg)
-  local copy = {}
-  for i = 1, arg.n do
-    copy[i] = arg[i]
-  end
-  return copy
-end
-
-function tables.maxn(list)
-  if type(list) == "table" then
-    sandbox.spendOnPass(list)
-    for _ in next, list do
-      spend(1)
-    end
-  end
-  return maxn(list)
+function tables.sort(list, order)
+  sort(list, order)
+  spend(50 * #list)
 end
 
 function tables.foreach(list, visit)
@@ -101,79 +91,18 @@ function tables.foreach(list, visit)
   end
 end
 
--- Wraps a C function, so that calling it takes steps as a Lua function does.
-local function counted(body)
-  if type(body) ~= "function" or getinfo(body, "S").what ~= "C" then
-    return body
-  end
-  return function(a, b)
-    return body(a, b)
-  end
-end
-
-function tables.foreachi(list, visit)
-  return foreachi(list, counted(visit))
-end
-
-local function less(a, b)
-  return a < b
-end
-
-local function lessText(a, b)
-  spend((#a < #b and #a or #b) / 16)
-  return a < b
-end
-
--- Returns Lua's default order as a function, so that each comparison is charged: some lists take a quadratic number of them.
-local function usualOrder(list)
-  local kind, order = type(rawget(list, 1)), less
-  for i = 1, #list do
-    local value = rawget(list, i)
-    if type(value) ~= kind or kind ~= "number" and kind ~= "string" then
-      spend(20 * #list)
-      for j = 1, #list do
-        limits.spendOnText(rawget(list, j))
-      end
-      return nil -- Lua will call metamethods, or soon raise an error.
-    elseif kind == "string" and #value > 200 then
-      order = lessText
-    end
-  end
-  return order
-end
-
-function tables.sort(list, order)
-  if order == nil and type(list) == "table" then
-    return sort(list, usualOrder(list))
-  end
-  return sort(list, counted(order))
-end
-
-local nextElement = ipairs({})
-
-local function elements(list, index)
-  if type(index) ~= "number" or index >= 2 ^ 31 then
-    index = int(index)
-  end
-  return nextElement(list, index)
-end
-
-function globals.ipairs(...)
-  local _, list, before = ipairs(...)
-  return elements, list, before
-end
-
-function globals.select(which, ...)
-  return select(which == "#" and which or int(which), ...)
-end
-
 -- A large index alone can crash Lua's own unpack.
 function globals.unpack(list, from, to)
   local first, last = range(list, from, to)
-  if first and last - first >= 8000 then
+  if not first then
+    return unpack(list, from, to) -- raises Lua's own error
+  elseif last - first >= MAX_RESULTS then
     complain("too many results to unpack")
-  elseif from == nil and to == nil then
-    return spendOn(unpack(list)) -- Without further arguments, a few more results fit on the stack.
+  elseif last - first > 8 then
+    allocate(16 * (last - first)) -- The results may be stored in a table.
   end
-  return spendOn(unpack(list, first or from, last or to))
+  if from == nil and to == nil then
+    return unpack(list) -- Without further arguments, a few more results fit on the stack.
+  end
+  return unpack(list, first, last)
 end

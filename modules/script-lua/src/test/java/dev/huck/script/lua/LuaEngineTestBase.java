@@ -8,6 +8,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ScriptEngine;
 import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.script.lua.LuaEngineProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,14 +22,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class that runs scripts on a Lua engine, with a few fake commands for the scripts to call. */
-abstract class LuaEngineTestBase {
-    ScriptEngine engine;
-    final List<String> called = new ArrayList<>();
-    List<byte[]> arguments = List.of(new byte[] {0, -1, 'x'});
+public abstract class LuaEngineTestBase {
+    protected ScriptEngine engine;
+    protected final List<String> called = new ArrayList<>();
+    protected long maxSteps = 5_000_000_000L;
+    protected long maxMemory = 512 << 20;
+    protected List<byte[]> arguments = List.of(new byte[] {0, -1, 'x'});
+
+    /** Returns the revision of the engine that the tests run. */
+    protected int revision() {
+        return 2;
+    }
 
     @BeforeEach
     void open() throws IOException {
-        engine = new LuaEngineProvider().open();
+        engine = new LuaEngineProvider().open(revision());
     }
 
     @AfterEach
@@ -36,7 +44,7 @@ abstract class LuaEngineTestBase {
         engine.close();
     }
 
-    final class FakeScriptRun implements ScriptEngine.Run {
+    public final class FakeScriptRun implements ScriptEngine.Run {
         @Override
         public List<byte[]> keys() {
             return List.of();
@@ -50,6 +58,21 @@ abstract class LuaEngineTestBase {
         @Override
         public RandomGenerator random() {
             return new SplittableRandom(7);
+        }
+
+        @Override
+        public long longest() {
+            return revision() == 1 ? Long.MAX_VALUE : 64 << 20;
+        }
+
+        @Override
+        public long maxSteps() {
+            return maxSteps;
+        }
+
+        @Override
+        public long maxMemory() {
+            return maxMemory;
         }
 
         @Override
@@ -84,17 +107,17 @@ abstract class LuaEngineTestBase {
     }
 
     /** Returns one of a million strings that have the same hash in Lua 5.1. */
-    static byte[] record(int number) {
+    protected static byte[] record(int number) {
         return ((1_000_000 + number) + "x".repeat(2_000)).getBytes(StandardCharsets.UTF_8);
     }
 
-    String run(String script) throws IOException {
+    protected String run(String script) throws IOException {
         TextRecordingReply reply = new TextRecordingReply();
         engine.run(new Script(script, script.getBytes(StandardCharsets.UTF_8)), new FakeScriptRun(), reply);
         return reply.text();
     }
 
-    String failure(String script) {
+    protected String failure(String script) {
         return assertThrows(CommandException.class, () -> run(script)).getMessage();
     }
 
@@ -102,7 +125,7 @@ abstract class LuaEngineTestBase {
      * Runs a script after varying amounts of garbage, as on nodes that started at different times. Asserts that the
      * reply is always the same, and returns it.
      */
-    String sameReplyOnAllNodes(int nodes, String script) throws IOException {
+    protected String sameReplyOnAllNodes(int nodes, String script) throws IOException {
         Set<String> replies = new TreeSet<>();
         for (int i = 0; i < nodes; i++) {
             run("local t = {} for i = 1, " + i * 777 + " do t[i] = {} end");

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.spi.ScriptEngine;
 import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.script.lua.LuaEngineProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -79,9 +81,9 @@ class ScriptDeterminismTest extends LuaEngineTestBase {
         RandomGenerator random = new SplittableRandom(SEED);
         int ended = 0;
         for (int i = 0; i < SCRIPTS; i++) {
-            String script = script(random);
+            String script = script(random, 16_360);
             String reply = outcome(engine, script);
-            try (ScriptEngine started = new LuaEngineProvider().open()) {
+            try (ScriptEngine started = new LuaEngineProvider().open(revision())) {
                 assertEquals(outcome(started, script), reply, "script " + i + ": " + script);
             }
             ended += reply.startsWith("[ended") ? 1 : 0;
@@ -89,17 +91,30 @@ class ScriptDeterminismTest extends LuaEngineTestBase {
         assertTrue(ended > SCRIPTS / 2, "only " + ended + " scripts ran to their end");
     }
 
+    /** The digest is that of the released build, whose log entries revision 1 must replay with the same results. */
+    @Test
+    void revisionOneGivesTheResultsAndStepCountsOfItsRelease() throws IOException {
+        RandomGenerator random = new SplittableRandom(1);
+        CRC32 digest = new CRC32();
+        try (ScriptEngine released = new LuaEngineProvider().open()) {
+            for (int i = 0; i < 12; i++) {
+                digest.update(outcome(released, script(random, 19_975)).getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        assertEquals(1_485_232_228L, digest.getValue());
+    }
+
     /**
      * Builds a random script. Much of its work runs on a nearly full stack, so that the sandbox's own code fails
      * halfway.
      */
-    private static String script(RandomGenerator random) {
+    private static String script(RandomGenerator random, int nearlyFullDepth) {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String part = List.of(
                             "work",
                             "work",
-                            "below, " + random.nextInt(19_975, 19_995),
+                            "below, " + (nearlyFullDepth + random.nextInt(20)),
                             "inside, " + random.nextInt(188, 198))
                     .get(random.nextInt(4));
             String call = "pcall(" + part + ")";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.script.lua.binding.NativeLuaLoader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

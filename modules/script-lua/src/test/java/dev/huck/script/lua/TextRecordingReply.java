@@ -6,12 +6,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Records a reply as text, with one character for each byte. */
-final class TextRecordingReply implements Reply {
+public final class TextRecordingReply implements Reply {
     private final StringBuilder text = new StringBuilder();
     /** The number of elements that each open array still expects. */
     private final Deque<Integer> left = new ArrayDeque<>();
 
-    String text() {
+    public String text() {
         return text.toString();
     }
 

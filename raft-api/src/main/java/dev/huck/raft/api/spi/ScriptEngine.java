@@ -79,6 +79,26 @@ public interface ScriptEngine extends AutoCloseable {
         default long longest() {
             return Long.MAX_VALUE;
         }
+
+        /**
+         * The number of steps after which the script is stopped; a step is roughly one instruction. The limit may
+         * change while the script runs. Revision 1 of the Lua engine has a fixed limit instead.
+         *
+         * @return a limit that is the same on every node; five billion by default
+         */
+        default long maxSteps() {
+            return 5_000_000_000L;
+        }
+
+        /**
+         * The bytes of retained memory above which the script is stopped. The limit may change while the script runs.
+         * Revision 1 of the Lua engine has a fixed limit instead.
+         *
+         * @return a limit that is the same on every node; 512 MB by default
+         */
+        default long maxMemory() {
+            return 512 << 20;
+        }
     }
 
     /**

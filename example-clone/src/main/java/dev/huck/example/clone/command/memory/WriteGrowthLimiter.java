@@ -1,9 +1,11 @@
 package dev.huck.example.clone.command.memory;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 
 /**
@@ -48,13 +50,23 @@ public final class WriteGrowthLimiter {
             } else if (isLimited) {
                 admit(command);
             }
+            boolean wasLimited = isLimited;
+            isLimited = isLimited && !isLimitedByHeap(context, command);
             isInWrite = true;
             try {
                 handler.run(context, command, reply);
             } finally {
                 isInWrite = isNested;
+                isLimited = wasLimited;
             }
         };
+    }
+
+    /** Whether the command is a script whose growth only the heap size limits, so that it can finish if it fits. */
+    private boolean isLimitedByHeap(WriteContext context, Command command) {
+        return (command.name().startsWith("eval") || command.name().startsWith("fcall"))
+                && database.settings().heapSize() != 0
+                && !CommandVersionGate.isBeforeRedis74(context);
     }
 
     private void admit(Command part) {

@@ -102,7 +102,7 @@ final class FunctionCommands {
         byte[] source = command.bytes(command.count() - 1);
         boolean replaces = command.count() > 2;
         libraries.check(FunctionLibrary.LibraryHeader.of(source).name(), replaces);
-        FunctionLibrary library = scripts.library(source);
+        FunctionLibrary library = scripts.library(source, ScriptCommands.revision(context));
         libraries.add(List.of(library), replaces, false);
         reply.text(library.name());
     }
@@ -202,7 +202,7 @@ final class FunctionCommands {
         CommandVersionGate.requireScripts(context.version(), command);
         List<FunctionLibrary> restored = new ArrayList<>();
         for (byte[] source : FunctionDumpFormat.read(command.bytes(1), memoryGuard.maxStringBytes())) {
-            restored.add(scripts.library(source));
+            restored.add(scripts.library(source, ScriptCommands.revision(context)));
         }
         libraries.add(
                 restored,

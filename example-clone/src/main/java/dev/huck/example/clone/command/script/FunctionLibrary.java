@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source the source code, as the client sent it
  * @param functions the functions that the library registers
+ * @param revision the revision of the script engine that has listed the functions; another might list different ones
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record FunctionLibrary(String name, byte[] source, List<Function> functions) {
+record FunctionLibrary(String name, byte[] source, List<Function> functions, int revision) {
     private static final String NAME = "name=";
 
     /** Returns the function with the given name, ignoring case, or null if the library has no such function. */

@@ -91,8 +91,12 @@ public final class ScriptAcl {
         if (name == null) {
             return;
         }
+        Permission permission = context.permission(name, command, true);
+        if (permission != Permission.GRANTED && !CommandVersionGate.isBeforeRedis74(context)) {
+            throw new CommandException("ERR ACL failure in script: " + denial(permission, command));
+        }
         String missing =
-                switch (context.permission(name, command, true)) {
+                switch (permission) {
                     case GRANTED -> null;
                     case COMMAND_DENIED, UNKNOWN_COMMAND -> "run this command or subcommand";
                     case KEY_DENIED -> "access at least one of the keys mentioned in the command arguments";
@@ -101,6 +105,15 @@ public final class ScriptAcl {
         if (missing != null) {
             throw new CommandException(DENIED + missing);
         }
+    }
+
+    private String denial(Permission permission, Command command) {
+        if (permission == Permission.KEY_DENIED || permission == Permission.CHANNEL_DENIED) {
+            return "No permissions to access a " + (permission == Permission.KEY_DENIED ? "key" : "channel");
+        }
+        CommandSpec spec = commands.spec(command);
+        return "User " + name + " has no permissions to run the '" + (spec == null ? command.name() : spec.name())
+                + "' command";
     }
 
     /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */

@@ -44,6 +44,7 @@ public final class ScriptCommands {
     private final ScriptAcl user = new ScriptAcl();
     private CommandTable commands = CommandTable.EMPTY;
     private @Nullable ScriptEngine engine;
+    private int engineRevision;
 
     public ScriptCommands(Database database, ReadyKeys readyKeys, KeyEvictor eviction) {
         this.eviction = eviction;
@@ -163,9 +164,22 @@ public final class ScriptCommands {
         }
     }
 
-    private ScriptEngine engine() throws IOException {
-        if (engine == null) {
-            engine = ScriptEngineLoader.open();
+    /** Returns the revision of the script engine that runs a log entry. */
+    static int revision(WriteContext context) {
+        return CommandVersionGate.isBeforeRedis74(context)
+                ? ScriptEngineLoader.LEGACY_REVISION
+                : ScriptEngineLoader.CURRENT_REVISION;
+    }
+
+    /** Returns the engine with a revision. Only one engine is open at a time; it keeps no state between scripts. */
+    private ScriptEngine engine(int revision) throws IOException {
+        if (engine == null || engineRevision != revision) {
+            ScriptEngine opened = ScriptEngineLoader.open(revision);
+            if (engine != null) {
+                engine.close();
+            }
+            engine = opened;
+            engineRevision = revision;
         }
         return engine;
     }
@@ -184,13 +198,14 @@ public final class ScriptCommands {
         }
         ScriptShebang header = ScriptShebang.of(script.source());
         Script code = new Script(script.name(), header.code());
-        engine().check(code);
+        ScriptEngine lua = engine(revision(context));
+        lua.check(code);
         cache.addEvaluated(script);
         if (ScriptShebang.isPresentIn(script.source())) {
             admit(header.flags());
         }
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
-        runAtomically(() -> engine().run(
+        runAtomically(() -> lua.run(
                         code,
                         new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
                         reply));
@@ -209,7 +224,8 @@ public final class ScriptCommands {
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
         }
         admit(function.flags());
-        runAtomically(() -> engine().call(
+        ScriptEngine lua = engine(revision(context));
+        runAtomically(() -> lua.call(
                         code(library.source()),
                         function.name(),
                         new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
@@ -244,20 +260,20 @@ public final class ScriptCommands {
     }
 
     /** Loads a library into the script engine to find the functions that it registers. */
-    FunctionLibrary library(byte[] source) throws IOException {
+    FunctionLibrary library(byte[] source, int revision) throws IOException {
         String name = FunctionLibrary.LibraryHeader.of(source).name();
-        List<Function> functions = engine().functions(code(source));
+        List<Function> functions = engine(revision).functions(code(source));
         if (functions.isEmpty()) {
             throw new CommandException("ERR No functions registered");
         }
-        return new FunctionLibrary(name, source, functions);
+        return new FunctionLibrary(name, source, functions, revision);
     }
 
     private void load(WriteContext context, Command command, Reply reply) throws IOException {
         CommandVersionGate.requireScripts(context.version(), command);
         byte[] source = command.bytes(1);
         Script script = new Script(ReplicatedScriptCache.name(source), source);
-        engine().check(new Script(script.name(), ScriptShebang.of(source).code()));
+        engine(revision(context)).check(new Script(script.name(), ScriptShebang.of(source).code()));
         cache.load(script);
         reply.text(script.name());
     }
@@ -276,16 +292,26 @@ public final class ScriptCommands {
         reply.ok();
     }
 
-    /** A copy of the cached scripts and the function libraries, for a snapshot. */
-    public record CapturedScripts(ReplicatedScriptCache.CapturedScriptCache cache, List<byte[]> libraries) {
+    /**
+     * A copy of the cached scripts and the function libraries, for a snapshot.
+     *
+     * @param stored the source of each library; unless the legacy engine has loaded it, its first byte, which is always
+     *     {@code #}, is replaced by the engine's revision
+     */
+    public record CapturedScripts(ReplicatedScriptCache.CapturedScriptCache cache, List<byte[]> stored) {
+        /** Returns the source of each library. */
+        public List<byte[]> libraries() {
+            return stored.stream().map(each -> withFirstByte(each, '#')).toList();
+        }
+
         /**
          * Writes the snapshot section that follows the keys. An empty last section is omitted, so that the first
          * release can read the snapshot.
          */
         public void write(DataOutput out, boolean hasLaterSection) throws IOException {
-            if (hasLaterSection || !cache.isEmpty() || !libraries.isEmpty()) {
+            if (hasLaterSection || !cache.isEmpty() || !stored.isEmpty()) {
                 cache.write(out);
-                ReplicatedScriptCache.write(libraries, out);
+                ReplicatedScriptCache.write(stored, out);
             }
         }
     }
@@ -297,7 +323,19 @@ public final class ScriptCommands {
     public CapturedScripts capture() {
         return new CapturedScripts(
                 cache.capture(),
-                libraries.all().stream().map(FunctionLibrary::source).toList());
+                libraries.all().stream().map(ScriptCommands::stored).toList());
+    }
+
+    private static byte[] stored(FunctionLibrary library) {
+        return library.revision() == ScriptEngineLoader.LEGACY_REVISION
+                ? library.source()
+                : withFirstByte(library.source(), library.revision());
+    }
+
+    private static byte[] withFirstByte(byte[] source, int first) {
+        byte[] changed = source.clone();
+        changed[0] = (byte) first;
+        return changed;
     }
 
     public void restore(DataInput in) throws IOException {
@@ -305,8 +343,9 @@ public final class ScriptCommands {
             return;
         }
         List<FunctionLibrary> restored = new ArrayList<>();
-        for (byte[] source : ReplicatedScriptCache.read(in)) {
-            restored.add(library(source));
+        for (byte[] stored : ReplicatedScriptCache.read(in)) {
+            int revision = stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0];
+            restored.add(library(withFirstByte(stored, '#'), revision));
         }
         libraries.add(restored, false, true);
     }

@@ -14,6 +14,11 @@ import org.slf4j.LoggerFactory;
  * platform.
  */
 public final class ScriptEngineLoader {
+    /** The revision of the engine that runs log entries from before the commands of Redis 7.4. */
+    static final int LEGACY_REVISION = 1;
+
+    static final int CURRENT_REVISION = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(ScriptEngineLoader.class);
     private static final @Nullable ScriptEngineProvider LUA = find();
 
@@ -23,19 +28,19 @@ public final class ScriptEngineLoader {
         return LUA != null;
     }
 
-    /** Opens a script engine for one state machine. */
-    static ScriptEngine open() throws IOException {
+    /** Opens a revision of the script engine for one state machine. */
+    static ScriptEngine open(int revision) throws IOException {
         if (LUA == null) {
             throw new IOException("this node can't run scripts");
         }
-        return LUA.open();
+        return LUA.open(revision);
     }
 
     private static @Nullable ScriptEngineProvider find() {
         try {
             for (ScriptEngineProvider provider : ServiceLoader.load(ScriptEngineProvider.class)) {
                 if (provider.language().equals("lua")) {
-                    provider.open().close();
+                    provider.open(CURRENT_REVISION).close();
                     return provider;
                 }
             }

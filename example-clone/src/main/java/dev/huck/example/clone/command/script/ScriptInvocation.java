@@ -6,6 +6,7 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.KeyReporter;
 import dev.huck.example.clone.store.Redis74Syntax;
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -62,6 +63,13 @@ final class ScriptInvocation implements ScriptEngine.Run {
     /** An upper bound on the memory overhead of one stored element. */
     private static final int MAX_ELEMENT_OVERHEAD_BYTES = 128;
 
+    /** The limit of a script that has not written: more steps than Redis executes in five seconds. */
+    private static final long MAX_STEPS_BEFORE_WRITE = 5_000_000_000L;
+
+    // The range of the memory limit that follows the heap size.
+    private static final long MIN_DEFAULT_MEMORY = 512L << 20;
+    private static final long MAX_DEFAULT_MEMORY = 2048L << 20;
+
     private final WriteContext context;
     private final CommandTable commands;
     private final CommandTable common;
@@ -75,6 +83,10 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final List<byte[]> arguments = new ArrayList<>();
     /** The data size up to which the script may grow the data without a memory check. */
     private final long uncheckedDataBytes;
+
+    private final ReplicatedSettings settings;
+    /** Whether the script has changed data or published a message, which stopping it would not undo. */
+    private boolean hasWritten;
 
     /**
      * Creates an invocation from an {@code EVAL} or {@code FCALL} command.
@@ -98,6 +110,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         this.database = database;
         this.memoryGuard = database.memoryGuard();
         this.keyReporter = database.keyReporter();
+        this.settings = database.settings();
         this.published = memoryGuard.newCounter();
         this.uncheckedDataBytes =
                 memoryGuard.dataBytes() + 2L * eval.encodedLength() + (long) MAX_ELEMENT_OVERHEAD_BYTES * eval.count();
@@ -172,6 +185,20 @@ final class ScriptInvocation implements ScriptEngine.Run {
         checkMemory(spec, command);
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);
+        hasWritten = hasWritten || spec.flags().contains("write") || command.name().endsWith("publish");
+    }
+
+    @Override
+    public long maxSteps() {
+        return hasWritten ? settings.scriptMaxSteps() : Math.min(settings.scriptMaxSteps(), MAX_STEPS_BEFORE_WRITE);
+    }
+
+    @Override
+    public long maxMemory() {
+        long ceiling = settings.scriptMaxMemory() != 0
+                ? settings.scriptMaxMemory()
+                : Math.max(MIN_DEFAULT_MEMORY, Math.min(MAX_DEFAULT_MEMORY, settings.heapSize()));
+        return hasWritten ? ceiling : ceiling / 2;
     }
 
     /**

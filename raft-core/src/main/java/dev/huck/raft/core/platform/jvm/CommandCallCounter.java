@@ -12,6 +12,7 @@ public final class CommandCallCounter {
     private static final List<String> REJECTIONS = List.of(
             "BUSY ",
             "CLUSTERDOWN ",
+            "ERR ACL failure in script: ",
             "ERR Can't execute ",
             "ERR Command not allowed inside a transaction",
             "ERR The user executing the script ",
