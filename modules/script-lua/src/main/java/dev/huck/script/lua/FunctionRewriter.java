@@ -205,7 +205,7 @@ final class FunctionRewriter {
 
     /**
      * Rewrites {@code ^} and {@code %}. These instructions come in pairs: first the power that
-     * {@link ScriptCompiler#preventFolding} has inserted, which only passes on the second operand, then the script's own.
+     * {@link ScriptCompiler#preventFolding} has inserted, which only passes on an operand, then the script's own.
      */
     private void arithmetic(int instruction) {
         isInsertedPower = !isInsertedPower;

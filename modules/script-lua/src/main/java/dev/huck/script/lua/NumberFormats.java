@@ -20,7 +20,7 @@ final class NumberFormats {
 
     private NumberFormats() {}
 
-    /** Formats a command's argument: an integer in full, and any other number with the fewest digits that identify it. */
+    /** Formats a command's argument: an integer in full, and a fraction with the fewest digits that identify it. */
     static String argument(double value) {
         if (value == Math.rint(value) && Math.abs(value) <= 0x1p62) {
             return Long.toString((long) value);

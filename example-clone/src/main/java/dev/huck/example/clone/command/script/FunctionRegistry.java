@@ -5,9 +5,11 @@ import dev.huck.raft.api.spi.ScriptEngine.Function;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,12 @@ final class FunctionRegistry {
      * @throws CommandException if a library name or function name is already in use
      */
     void add(List<FunctionLibrary> more, boolean replaces, boolean flushesFirst) {
+        if (!flushesFirst && more.size() == 1 && isNew(more.get(0))) { // This case needs no copy of all libraries.
+            FunctionLibrary library = more.get(0);
+            byName.put(library.name(), library);
+            library.functions().forEach(function -> byFunction.put(key(function.name()), library));
+            return;
+        }
         Map<String, FunctionLibrary> libraries = flushesFirst ? new TreeMap<>() : new TreeMap<>(byName);
         for (FunctionLibrary library : more) {
             if (libraries.put(library.name(), library) != null && !replaces) {
@@ -61,6 +69,17 @@ final class FunctionRegistry {
         }
         byName = libraries;
         byFunction = functions;
+    }
+
+    /** Whether the names of a library and its functions are all distinct and unused. */
+    private boolean isNew(FunctionLibrary library) {
+        Set<String> names = new HashSet<>();
+        for (Function function : library.functions()) {
+            if (!names.add(key(function.name())) || withFunction(function.name()) != null) {
+                return false;
+            }
+        }
+        return !byName.containsKey(library.name());
     }
 
     /** Removes a library. Returns false if no library has that name. */
