@@ -24,8 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests clients that block on streams, on real nodes. The clients are connected to a follower. */
 class BlockingStreamReadsTest {
-    private static final String GONE =
-            "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
+    private static final String GONE = "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
@@ -165,8 +164,7 @@ class BlockingStreamReadsTest {
             ask("DEL s", "XGROUP CREATE s g $ MKSTREAM");
             CompletableFuture<Result> consumer = sendAndAwaitBlocked("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
             ask(end);
-            assertEquals(
-                    end.startsWith("SET") ? StoredValue.wrongType().getMessage() : GONE, answer(consumer), end);
+            assertEquals(end.startsWith("SET") ? StoredValue.wrongType().getMessage() : GONE, answer(consumer), end);
         }
     }
 

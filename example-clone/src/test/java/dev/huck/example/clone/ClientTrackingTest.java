@@ -242,10 +242,10 @@ class ClientTrackingTest {
 
     @Test
     void invalidOptionsAreRefusedAndLeaveTrackingOff() throws IOException {
-        String manyPrefixes =
-                String.join("", IntStream.range(0, 1025).mapToObj(i -> " PREFIX " + i + ":").toList());
-        for (String options : List.of(
-                "REDIRECT 987654321", "PREFIX a", "BCAST OPTIN", "OPTIN OPTOUT", "BCAST" + manyPrefixes, "X")) {
+        String manyPrefixes = String.join(
+                "", IntStream.range(0, 1025).mapToObj(i -> " PREFIX " + i + ":").toList());
+        for (String options :
+                List.of("REDIRECT 987654321", "PREFIX a", "BCAST OPTIN", "OPTIN OPTOUT", "BCAST" + manyPrefixes, "X")) {
             Object reply = pipeline(client, "CLIENT TRACKING ON " + options).get(0);
             assertTrue(reply instanceof RespTestClient.ErrorReply, options);
         }

@@ -210,7 +210,9 @@ class CloneMachineTest {
     void infoCountsKeysAsRedisDoes() {
         assertEquals(Map.of(), machine.info().get("Keyspace"));
         node.send("MSET", "a", 1, "b", 2);
-        assertEquals(Map.of("db0", "keys=2,expires=0,avg_ttl=0,subexpiry=0"), machine.info().get("Keyspace"));
+        assertEquals(
+                Map.of("db0", "keys=2,expires=0,avg_ttl=0,subexpiry=0"),
+                machine.info().get("Keyspace"));
         assertEquals(Map.of("rdb_changes_since_last_save", "2"), machine.info().get("Persistence"));
     }
 

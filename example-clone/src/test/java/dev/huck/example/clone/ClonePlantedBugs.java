@@ -56,7 +56,8 @@ final class ClonePlantedBugs {
                         WriteContext.class,
                         context,
                         "nanos",
-                        (real, none) -> real.nanos() + (isCalledBy(".TransactionBuiltins") ? node * CLOCK_SKEW_NANOS : 0)),
+                        (real, none) ->
+                                real.nanos() + (isCalledBy(".TransactionBuiltins") ? node * CLOCK_SKEW_NANOS : 0)),
                 command,
                 reply));
     }

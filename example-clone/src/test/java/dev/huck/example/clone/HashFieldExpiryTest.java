@@ -70,7 +70,8 @@ class HashFieldExpiryTest {
         assertEquals("b 1 e 2", ask("HGETALL h"));
         assertEquals("0 b e", ask("HSCAN h 0 NOVALUES"));
         assertEquals("b e", ask("HRANDFIELD h 9"));
-        assertEquals(Set.of("b", "e"), new TreeSet<>(List.of(ask("HRANDFIELD h -99").split(" "))));
+        assertEquals(
+                Set.of("b", "e"), new TreeSet<>(List.of(ask("HRANDFIELD h -99").split(" "))));
         assertEquals(ExpectedResults.array(new Result.Nil()), node.send("SORT", "l", "BY", "nosort", "GET", "*->a"));
         ask("DEL l");
         assertEquals("0", ask("HSTRLEN h a"));

@@ -50,7 +50,9 @@ class MassExpiryIT {
             }
             cluster.awaitCaughtUp();
             for (NodeProcess node : cluster.nodes()) {
-                assertEquals("keys=1,expires=0,avg_ttl=0,subexpiry=0", node.info("keyspace").get("db0"));
+                assertEquals(
+                        "keys=1,expires=0,avg_ttl=0,subexpiry=0",
+                        node.info("keyspace").get("db0"));
             }
         }
     }

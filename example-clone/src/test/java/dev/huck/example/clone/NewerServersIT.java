@@ -172,12 +172,14 @@ class NewerServersIT {
                         .assertExits(0, "imported");
                 for (String key : List.of("small", "large".repeat(20))) {
                     assertEquals(
-                            source.ask(Command.of("HPEXPIRETIME", key, "FIELDS", 1, "z")).result(),
+                            source.ask(Command.of("HPEXPIRETIME", key, "FIELDS", 1, "z"))
+                                    .result(),
                             ExpectedResults.array(new Result.Int(
                                     (Long) ((List<?>) node.ask("HPEXPIRETIME", key, "FIELDS", 1, "z")).get(0))));
                 }
             }
-            assertEquals(List.of(words(source.ask(Command.of("HKEYS", "small"))).split(" ")), node.ask("HKEYS", "small"));
+            assertEquals(
+                    List.of(words(source.ask(Command.of("HKEYS", "small"))).split(" ")), node.ask("HKEYS", "small"));
             if (!program.contains("valkey")) { // Valkey does not load the format of Redis 7.4.
                 assertEquals(RedisTestData.digest(source), RedisImportExportIT.digestOfDump(program, folder, node));
                 byte[] payload = dump(restored.ask(Command.of("DUMP", "small")));

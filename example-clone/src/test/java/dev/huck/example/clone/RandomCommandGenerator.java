@@ -212,7 +212,8 @@ final class RandomCommandGenerator {
         }
         int fields = words.indexOf("FIELDS");
         if (fields > 0 && random.nextInt(20) > 0) {
-            words.set(fields + 1, "" + (words.size() - fields - 2) / (spec.name().equals("hsetex") ? 2 : 1));
+            words.set(
+                    fields + 1, "" + (words.size() - fields - 2) / (spec.name().equals("hsetex") ? 2 : 1));
         }
         int weights = words.indexOf("WEIGHTS");
         if (weights > 0 && random.nextInt(10) > 0) { // Generate exactly one weight for each key.

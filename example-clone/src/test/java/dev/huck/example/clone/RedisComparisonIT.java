@@ -133,7 +133,8 @@ class RedisComparisonIT {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         for (int i = 0; i < 2_000; i++) {
             String field = "f" + random.nextInt(512);
-            Command change = random.nextInt(5) == 0 ? Command.of("HDEL", "h", field) : Command.of("HSET", "h", field, i);
+            Command change =
+                    random.nextInt(5) == 0 ? Command.of("HDEL", "h", field) : Command.of("HSET", "h", field, i);
             Command read = i % 100 == 0 ? Command.of("HGETALL", "h") : Command.of("HLEN", "h");
             for (Command command : List.of(change, read)) {
                 assertEquals(redis.ask(command).resp2Tokens(), node.ask(command).resp2Tokens());

@@ -152,8 +152,7 @@ class RedisImportCommandsTest {
     @Test
     void importRefusesAWholeStepThatContainsAnUnknownCommand() {
         ask("IMPORT BEGIN a");
-        assertEquals(
-                "ERR the source has sent 'json.del', which Huck lacks", step("a", 1, "SET k v", "JSON.DEL h"));
+        assertEquals("ERR the source has sent 'json.del', which Huck lacks", step("a", 1, "SET k v", "JSON.DEL h"));
         assertEquals("run a step 0 note  failure  has-data 0 command-version 4", ask("IMPORT STATUS"));
     }
 

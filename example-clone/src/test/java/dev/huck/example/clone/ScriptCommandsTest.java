@@ -206,10 +206,7 @@ class ScriptCommandsTest {
         assertEquals(new Result.Int(5), restored.send("EVALSHA", sha, 0));
         assertEquals(
                 new Result.Int(6),
-                restored.send(
-                        "EVALSHA",
-                        ReplicatedScriptCache.name("return 6".getBytes(StandardCharsets.UTF_8)),
-                        0));
+                restored.send("EVALSHA", ReplicatedScriptCache.name("return 6".getBytes(StandardCharsets.UTF_8)), 0));
         assertEquals(new Result.Int(7), restored.send("FCALL", "f", 0));
         assertEquals(OK, restored.send("SCRIPT", "FLUSH"));
         assertEquals(NO_SCRIPT, restored.send("EVALSHA", sha, 0));

@@ -146,7 +146,8 @@ final class ConfigurationFile {
                     place + ": unknown setting '" + setting.group(1) + "'" + syntax.suggestion("", name));
         }
         if (name.equals(Setting.CONFIG.longName())) {
-            throw new UsageException(place + ": a configuration file can't include another one with config; use include");
+            throw new UsageException(
+                    place + ": a configuration file can't include another one with config; use include");
         }
         String written = setting.group(2) == null ? "" : setting.group(2);
         if (syntax.isSecret(name)

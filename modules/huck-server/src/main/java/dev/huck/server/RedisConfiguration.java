@@ -151,10 +151,10 @@ final class RedisConfiguration {
     /** Accepts the line that {@code CONFIG REWRITE} writes: all rights, and at most one password. */
     private void defaultUser(RedisDirective line) {
         String password = "(nopass|[>#]\\S+)";
-        String rest = "(skip-)?sanitize-payload|resetchannels(?= .*&\\*)|on|~\\*|&\\*|\\+@all|all(keys|channels|commands)";
-        List<String> logins = line.values().stream()
-                .filter(rule -> rule.matches(password))
-                .toList();
+        String rest =
+                "(skip-)?sanitize-payload|resetchannels(?= .*&\\*)|on|~\\*|&\\*|\\+@all|all(keys|channels|commands)";
+        List<String> logins =
+                line.values().stream().filter(rule -> rule.matches(password)).toList();
         boolean hasAllRights = Stream.of("on", "~\\*|allkeys", "&\\*|allchannels", "\\+@all|allcommands")
                 .allMatch(right -> line.values().stream().anyMatch(rule -> rule.matches(right)));
         if (logins.size() != 1 || !hasAllRights || !line.matches("default( (" + password + "|" + rest + "))+")) {

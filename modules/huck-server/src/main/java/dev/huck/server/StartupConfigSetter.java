@@ -122,7 +122,8 @@ final class StartupConfigSetter {
         long currentSince = System.nanoTime();
         while (System.nanoTime() - currentSince < WARNING_DELAY.toNanos()) {
             NodeStatus status = awaitPoll();
-            if (status.leader().isEmpty() || status.appliedIndex() < status.configuration().index()) {
+            if (status.leader().isEmpty()
+                    || status.appliedIndex() < status.configuration().index()) {
                 currentSince = System.nanoTime();
             }
         }

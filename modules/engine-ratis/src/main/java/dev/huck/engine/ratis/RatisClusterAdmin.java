@@ -179,8 +179,8 @@ final class RatisClusterAdmin implements ClusterAdmin {
     @Override
     public CompletionStage<Long> syncedIndex(MemberInfo member) {
         if (host.options().durability() == Durability.LOW) {
-            return CompletableFuture.failedFuture(
-                    RatisUnsupportedFeatures.command("at durability low, Ratis does not track which writes are synced"));
+            return CompletableFuture.failedFuture(RatisUnsupportedFeatures.command(
+                    "at durability low, Ratis does not track which writes are synced"));
         }
         return CompletableFuture.completedFuture(requireWired(parts)
                 .ratis()

@@ -15,10 +15,14 @@ final class CmsgpackLibrary {
 
     Map<String, LuaCallback> functions() {
         return Map.of(
-                "pack", this::pack,
-                "unpack", stack -> unpack(stack, "unpack", 0, 0),
-                "unpack_one", stack -> unpack(stack, "unpack_one", 1, offset(stack, 2, "unpack_one")),
-                "unpack_limit", this::unpackLimit);
+                "pack",
+                this::pack,
+                "unpack",
+                stack -> unpack(stack, "unpack", 0, 0),
+                "unpack_one",
+                stack -> unpack(stack, "unpack_one", 1, offset(stack, 2, "unpack_one")),
+                "unpack_limit",
+                this::unpackLimit);
     }
 
     private int pack(LuaStack stack) {

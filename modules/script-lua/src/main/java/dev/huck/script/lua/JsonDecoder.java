@@ -211,8 +211,8 @@ final class JsonDecoder {
     }
 
     private boolean takeInvalidNumber() {
-        Matcher number =
-                INVALID_NUMBER.matcher(ascii(tokenStart, Math.min(text.limit(), tokenStart + MAX_INVALID_NUMBER_BYTES)));
+        Matcher number = INVALID_NUMBER.matcher(
+                ascii(tokenStart, Math.min(text.limit(), tokenStart + MAX_INVALID_NUMBER_BYTES)));
         if (!number.lookingAt()) {
             return false;
         }

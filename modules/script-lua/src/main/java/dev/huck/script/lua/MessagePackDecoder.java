@@ -31,8 +31,8 @@ final class MessagePackDecoder {
 
     private void reserve(int depth) {
         if (depth > MAX_DEPTH || !stack.reserve(8)) {
-            throw new LuaLibraryException("stack overflow (too many return values at once; use unpack_one or"
-                    + " unpack_limit instead.)");
+            throw new LuaLibraryException(
+                    "stack overflow (too many return values at once; use unpack_one or" + " unpack_limit instead.)");
         }
     }
 

@@ -5,7 +5,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.TrackingOptions;
-import dev.huck.transport.redcon.client.ClientTrackingSettings.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +32,7 @@ final class ClientTrackingCommands {
         return connection.info().tracking();
     }
 
-    private boolean isIn(Mode mode) {
+    private boolean isIn(ClientTrackingSettings.Mode mode) {
         ClientTrackingSettings settings = settings();
         return settings != null && settings.mode() == mode;
     }
@@ -59,7 +58,8 @@ final class ClientTrackingCommands {
         if (!yes && !command.is(1, "no")) {
             throw CommandException.syntax();
         }
-        Mode needed = yes ? Mode.OPTIN : Mode.OPTOUT;
+        ClientTrackingSettings.Mode needed =
+                yes ? ClientTrackingSettings.Mode.OPTIN : ClientTrackingSettings.Mode.OPTOUT;
         if (!isIn(needed)) {
             throw new CommandException("ERR CLIENT CACHING " + (yes ? "YES" : "NO")
                     + " is only valid when tracking is enabled in " + needed + " mode.");
@@ -77,7 +77,7 @@ final class ClientTrackingCommands {
 
     private void setCachingGiven(boolean isGiven) {
         isCachingGiven = isGiven;
-        session.setCacheable(isIn(Mode.OPTIN) == isGiven);
+        session.setCacheable(isIn(ClientTrackingSettings.Mode.OPTIN) == isGiven);
     }
 
     void getRedir() {
@@ -105,11 +105,11 @@ final class ClientTrackingCommands {
 
     private List<String> flags(ClientTrackingSettings settings) {
         List<String> flags = new ArrayList<>(List.of("on"));
-        if (settings.mode() != Mode.DEFAULT) {
+        if (settings.mode() != ClientTrackingSettings.Mode.DEFAULT) {
             flags.add(settings.mode().name().toLowerCase(Locale.ROOT));
         }
         if (isCachingGiven) {
-            flags.add(settings.mode() == Mode.OPTIN ? "caching-yes" : "caching-no");
+            flags.add(settings.mode() == ClientTrackingSettings.Mode.OPTIN ? "caching-yes" : "caching-no");
         }
         if (settings.noLoop()) {
             flags.add("noloop");

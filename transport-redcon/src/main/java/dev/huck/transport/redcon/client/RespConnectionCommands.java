@@ -8,7 +8,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.Collection;
 import java.util.Objects;
@@ -134,7 +133,9 @@ public final class RespConnectionCommands {
                 return false;
             }
             dispatcher.checkPermission(command);
-            dispatcher.info().command(Objects.requireNonNull(commands.spec(command)).name());
+            dispatcher
+                    .info()
+                    .command(Objects.requireNonNull(commands.spec(command)).name());
             long start = System.nanoTime();
             handler.run(dispatcher, command);
             nanos = System.nanoTime() - start;
@@ -177,7 +178,11 @@ public final class RespConnectionCommands {
         dispatcher.reply(sink -> {
             dispatcher.connection().buffer().resp3(protocol == 3);
             writeHelloReply(
-                    sink, dispatcher.redisVersion(), protocol, dispatcher.connection().id(), isMaster.getAsBoolean());
+                    sink,
+                    dispatcher.redisVersion(),
+                    protocol,
+                    dispatcher.connection().id(),
+                    isMaster.getAsBoolean());
         });
     }
 

@@ -77,17 +77,20 @@ public final class HashFieldExpiryCommands {
 
     private void declareExpire(CommandTable.Builder table, String name, ExpiryOption unit, String time, String help) {
         table.write(
-                name, atLeast(5), (context, command, reply) -> hexpire(context, command, reply, unit), spec -> spec.keys(
-                                KeySpec.at(1).access("RW", "update"))
+                name,
+                atLeast(5),
+                (context, command, reply) -> hexpire(context, command, reply, unit),
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("fast")
                         .help(help, "key", time, "[NX|XX|GT|LT]", FIELDS, "field ..."));
     }
 
     private void declareTtl(CommandTable.Builder table, String name, ExpiryOption unit, String help) {
-        table.read(name, atLeast(4), (context, command, reply) -> httl(context, command, reply, unit), spec -> spec.keys(
-                        KeySpec.at(1).access("RO", "access"))
-                .flags("fast")
-                .help(help, "key", FIELDS, "field ..."));
+        table.read(
+                name, atLeast(4), (context, command, reply) -> httl(context, command, reply, unit), spec -> spec.keys(
+                                KeySpec.at(1).access("RO", "access"))
+                        .flags("fast")
+                        .help(help, "key", FIELDS, "field ..."));
     }
 
     private void httl(ReadContext context, Command command, Reply reply, ExpiryOption unit) {

@@ -27,6 +27,7 @@ import dev.huck.raft.api.Reply;
 public final class ObjectCommands {
     /** The maximum length of a string for which Redis uses the {@code embstr} encoding. */
     private static final int MAX_EMBSTR_BYTES = 44;
+
     private static final int MAX_LIST_LISTPACK_BYTES = 8_192;
 
     private static final String POLICY_SWITCH_NOTE =
@@ -103,9 +104,7 @@ public final class ObjectCommands {
             case LIST -> packsListsAndSets && fitsListpack(database.list(value)) ? "listpack" : "quicklist";
             case HASH -> hashEncoding(value);
             case SET ->
-                fitsIntset(value)
-                        ? "intset"
-                        : packsListsAndSets && fitsListpack(value, 128) ? "listpack" : "hashtable";
+                fitsIntset(value) ? "intset" : packsListsAndSets && fitsListpack(value, 128) ? "listpack" : "hashtable";
             case ZSET -> fitsListpack(value, 128) ? "listpack" : "skiplist";
             case STREAM -> "stream";
         };

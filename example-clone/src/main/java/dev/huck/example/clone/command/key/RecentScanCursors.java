@@ -32,7 +32,8 @@ public final class RecentScanCursors {
         byte[] old = keys.remove(cursor);
         keys.put(cursor, key);
         keyBytes += key.length - (old == null ? 0 : old.length);
-        for (Iterator<byte[]> oldest = keys.values().iterator(); keys.size() > MAX_CURSORS || keyBytes > maxKeyBytes; ) {
+        for (Iterator<byte[]> oldest = keys.values().iterator();
+                keys.size() > MAX_CURSORS || keyBytes > maxKeyBytes; ) {
             keyBytes -= oldest.next().length;
             oldest.remove();
         }

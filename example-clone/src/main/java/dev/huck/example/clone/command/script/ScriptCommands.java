@@ -206,9 +206,7 @@ public final class ScriptCommands {
         }
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
         runAtomically(() -> lua.run(
-                        code,
-                        new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
-                        reply));
+                code, new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead), reply));
     }
 
     private void call(WriteContext context, Command command, Reply reply, boolean isReadOnly) throws IOException {
@@ -226,10 +224,10 @@ public final class ScriptCommands {
         admit(function.flags());
         ScriptEngine lua = engine(revision(context));
         runAtomically(() -> lua.call(
-                        code(library.source()),
-                        function.name(),
-                        new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
-                        reply));
+                code(library.source()),
+                function.name(),
+                new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
+                reply));
     }
 
     private void admit(Collection<String> flags) {
@@ -273,7 +271,8 @@ public final class ScriptCommands {
         CommandVersionGate.requireScripts(context.version(), command);
         byte[] source = command.bytes(1);
         Script script = new Script(ReplicatedScriptCache.name(source), source);
-        engine(revision(context)).check(new Script(script.name(), ScriptShebang.of(source).code()));
+        engine(revision(context))
+                .check(new Script(script.name(), ScriptShebang.of(source).code()));
         cache.load(script);
         reply.text(script.name());
     }

@@ -185,7 +185,8 @@ final class ScriptInvocation implements ScriptEngine.Run {
         checkMemory(spec, command);
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);
-        hasWritten = hasWritten || spec.flags().contains("write") || command.name().endsWith("publish");
+        hasWritten =
+                hasWritten || spec.flags().contains("write") || command.name().endsWith("publish");
     }
 
     @Override

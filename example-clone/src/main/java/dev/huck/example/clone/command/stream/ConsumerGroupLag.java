@@ -58,7 +58,10 @@ final class ConsumerGroupLag {
         if (id.isAfter(stream.lastId())) {
             return ConsumerGroup.UNKNOWN;
         }
-        if (!isBeforeRedis74 && stream.length() > 0 && id.isAfter(StreamId.MIN) && stream.lastDeleted().isAfter(id)) {
+        if (!isBeforeRedis74
+                && stream.length() > 0
+                && id.isAfter(StreamId.MIN)
+                && stream.lastDeleted().isAfter(id)) {
             return ConsumerGroup.UNKNOWN;
         }
         if (stream.length() == 0 || id.equals(stream.lastId())) {

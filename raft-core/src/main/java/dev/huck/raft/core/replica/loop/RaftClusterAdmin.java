@@ -199,8 +199,8 @@ public final class RaftClusterAdmin implements ClusterAdmin {
 
     @Override
     public CompletionStage<Long> syncedIndex(MemberInfo member) {
-        return report(member.address()).thenApply(report -> report.map(
-                        answer -> answer.figures().get(SYNCED_INDEX))
-                .orElse(-1L));
+        return report(member.address())
+                .thenApply(report ->
+                        report.map(answer -> answer.figures().get(SYNCED_INDEX)).orElse(-1L));
     }
 }

@@ -153,7 +153,8 @@ record AclSelector(
             boolean isDescribed = access.contains("RO") || access.contains("access");
             boolean writes = access.stream().anyMatch(WRITE_ACCESS_FLAGS::contains)
                     || (!isDescribed && !spec.flags().contains("readonly"));
-            boolean reads = access.isEmpty() || (access.contains("access") && !VariableKeyAccess.isSetWithoutGet(access, command));
+            boolean reads = access.isEmpty()
+                    || (access.contains("access") && !VariableKeyAccess.isSetWithoutGet(access, command));
             for (int place : where.places(command)) {
                 if (!allows(command.bytes(place), reads, writes)) {
                     return new AclDenial(AclDenial.Reason.KEY, Latin1Strings.of(command.bytes(place)), place);

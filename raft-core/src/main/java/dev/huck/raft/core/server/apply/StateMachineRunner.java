@@ -215,7 +215,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 replicator,
                 options.requestTimeout().toNanos());
         this.replyScheduler = new ReplyScheduler(
-                state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks, keyTracker);
+                state,
+                replicator,
+                inbox::post,
+                env,
+                pending,
+                dispatcher,
+                reads,
+                waiting,
+                times,
+                deliveryAcks,
+                keyTracker);
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
         this.subscriberReporter = new SubscriberCountReporter(
@@ -401,8 +411,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * short timeout. While a member lacks replicated counts, they are this node's counts. State machine thread only.
      */
     public CompletionStage<Supplier<SubscriberCounts>> latestSubscriberCounts() {
-        Supplier<SubscriberCounts> counts = () ->
-                state.subscriberCounts().isEnabled() ? state.subscriberCounts() : pubSub.subscriptions();
+        Supplier<SubscriberCounts> counts =
+                () -> state.subscriberCounts().isEnabled() ? state.subscriberCounts() : pubSub.subscriptions();
         if (!state.subscriberCounts().isEnabled()) {
             return CompletableFuture.completedFuture(counts);
         }

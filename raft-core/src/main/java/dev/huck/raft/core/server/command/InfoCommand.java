@@ -6,7 +6,6 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.Redis;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.CallTally;
@@ -80,9 +79,7 @@ final class InfoCommand {
         StringBuilder text = new StringBuilder();
         boolean wantsCommands = all || wanted.contains("commandstats") || wanted.contains("latencystats");
         sections(client, wantsCommands).forEach((title, lines) -> {
-            if (all
-                    || (isDefault && !ON_REQUEST.contains(title))
-                    || wanted.contains(title.toLowerCase(Locale.ROOT))) {
+            if (all || (isDefault && !ON_REQUEST.contains(title)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
                 lines.forEach((name, value) ->
                         text.append(name).append(':').append(value).append("\r\n"));

@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHandler
         implements Session, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
-    private static final Consumer<Reply> NO_REPLY = reply -> {};
-
     private final ClientConnection connection;
     private final SharedConnectionContext context;
     private final Replicator replicator;
@@ -343,8 +341,8 @@ public final class ClientHandler
     private void stopTracking() {
         if (router.isTracking()) {
             router.setTracking(false);
-            pipeline.enqueueMandatory(
-                    QueuedClientCommand.local(replies, sink -> runner.keyTracker().stop(replies)));
+            pipeline.enqueueMandatory(QueuedClientCommand.local(
+                    replies, sink -> runner.keyTracker().stop(replies)));
         }
     }
 
@@ -411,7 +409,7 @@ public final class ClientHandler
             listens = false;
             pipeline.enqueueMandatory(QueuedClientCommand.deferred(replies, () -> {
                 unsubscribe();
-                return runner.subscriberReporter().whenReported().thenApply(counted -> NO_REPLY);
+                return runner.subscriberReporter().whenReported().thenApply(counted -> ClientHandler::writeNothing);
             }));
         }
     }
@@ -502,7 +500,7 @@ public final class ClientHandler
     /** Runs the subscription command at the head of the queue. State machine thread only. */
     private CompletionStage<Consumer<Reply>> runSubscriptionChange(Consumer<ClientSubscriptions> task) {
         if (replies.isClosed()) {
-            return CompletableFuture.completedFuture(NO_REPLY);
+            return CompletableFuture.completedFuture(ClientHandler::writeNothing);
         }
         ClientSubscriptions own = subscriptions();
         own.holdMessages(runner.subscriberReporter().isUnreported());
@@ -511,11 +509,11 @@ public final class ClientHandler
         // Of pipelined changes only the last one waits, so that they share log entries.
         QueuedClientCommand next = Objects.requireNonNull(replies.queue.head()).next;
         if (next != null && next.changesSubscriptions && own.canHoldMore()) {
-            return CompletableFuture.completedFuture(NO_REPLY);
+            return CompletableFuture.completedFuture(ClientHandler::writeNothing);
         }
         return runner.subscriberReporter().whenReported().thenApply(counted -> {
             own.releaseMessages();
-            return NO_REPLY;
+            return ClientHandler::writeNothing;
         });
     }
 
@@ -695,4 +693,6 @@ public final class ClientHandler
     public String toString() {
         return connection.remote();
     }
+
+    private static void writeNothing(Reply reply) {}
 }

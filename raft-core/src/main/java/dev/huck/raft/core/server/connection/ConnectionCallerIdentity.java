@@ -36,6 +36,7 @@ final class ConnectionCallerIdentity implements Caller {
     private volatile @Nullable Object attachment;
     /** The bytes that the attachment is charged to the memory budget. */
     private volatile long attachmentBytes;
+
     private volatile boolean isNoTouch;
 
     /** The selected database, which any thread may read. */

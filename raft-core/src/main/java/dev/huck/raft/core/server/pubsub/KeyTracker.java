@@ -139,7 +139,8 @@ public final class KeyTracker implements KeyListener {
     /** Tracks the keys of a read. A read-only script does not count, because it reports its own commands. */
     private void trackKeys(Command command) {
         TrackingClient client = caller;
-        CommandSpec spec = client != null && tracksReads ? state.machine().commands().spec(command) : null;
+        CommandSpec spec =
+                client != null && tracksReads ? state.machine().commands().spec(command) : null;
         if (client == null
                 || spec == null
                 || !spec.flags().contains("readonly")

@@ -146,7 +146,8 @@ public final class SubscriberCountReporter {
         if (isOverdue && state.index() != overdueAtIndex) {
             restartTimeout();
         }
-        boolean awaitsMembers = hasLogAtStartup && state.configuration().members().isEmpty();
+        boolean awaitsMembers =
+                hasLogAtStartup && state.configuration().members().isEmpty();
         if (!isCounted && !awaitsMembers) {
             round.clear();
             nextRound.clear();
@@ -276,7 +277,8 @@ public final class SubscriberCountReporter {
         for (long member : table.membersWithSubscribers()) {
             if (member != self && host.isUnresponsive(member)) {
                 // The revision is negative, so that the member can't mistake it for one of its own.
-                Command clear = SubscriberCountTable.clear(member, table.of(member).revision(), -nextRevision());
+                Command clear =
+                        SubscriberCountTable.clear(member, table.of(member).revision(), -nextRevision());
                 writes.add(host.write(clear).toCompletableFuture());
             }
         }

@@ -54,7 +54,8 @@ class SubscriberCountReporterTest {
         Command command = update.command;
         node.machines.fail(List.of(update), "UNKNOWN the leader was lost");
         node.manualThread.run();
-        return "raft " + IntStream.range(0, command.count()).mapToObj(command::string).collect(Collectors.joining(" "));
+        return "raft "
+                + IntStream.range(0, command.count()).mapToObj(command::string).collect(Collectors.joining(" "));
     }
 
     @Test
@@ -164,7 +165,8 @@ class SubscriberCountReporterTest {
 
     @Test
     void manyLongNamesAreReportedInSeveralUpdates() {
-        String names = IntStream.range(0, 1500).mapToObj(i -> "n".repeat(1000) + i).collect(Collectors.joining(" "));
+        String names =
+                IntStream.range(0, 1500).mapToObj(i -> "n".repeat(1000) + i).collect(Collectors.joining(" "));
         TestClient client = node.connect().send("subscribe " + names + " news");
         node.manualThread.run();
         assertTrue(node.loop.submitted.iterator().next().command.encodedLength() < 600_000);

@@ -113,7 +113,8 @@ class SubscriberCountSimulationTest {
             if (isStopped) {
                 return;
             }
-            List<Client> connected = clients.stream().filter(Client::isConnected).toList();
+            List<Client> connected =
+                    clients.stream().filter(Client::isConnected).toList();
             SimProcess process = hosts.get(random.nextInt(hosts.size())).process();
             if (connected.size() < 8 && process != null && process.isAlive()) {
                 connect(process);
@@ -143,7 +144,9 @@ class SubscriberCountSimulationTest {
             SimCluster cluster = Objects.requireNonNull(simulation).cluster();
             SimHost leader = cluster.leader();
             ConsensusView core = leader == null ? null : cluster.core(leader);
-            if (core != null && core.configuration().protocol() >= 4 && cluster.health().isFullyHealthy()) {
+            if (core != null
+                    && core.configuration().protocol() >= 4
+                    && cluster.health().isFullyHealthy()) {
                 checkCounts(cluster, Objects.requireNonNull(leader.process()));
             }
             clients.forEach(Client::close);
@@ -160,7 +163,9 @@ class SubscriberCountSimulationTest {
                 }
                 publisher.connection.send(List.of(Command.of("publish", "channel" + channel, "a")), 0);
                 runFor(500);
-                assertEquals(Integer.toString(expected), publisher.replies.get(channel).text());
+                assertEquals(
+                        Integer.toString(expected),
+                        publisher.replies.get(channel).text());
                 subscribersChecked += expected;
             }
         }
