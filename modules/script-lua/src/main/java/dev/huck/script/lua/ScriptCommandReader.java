@@ -9,7 +9,12 @@ import dev.huck.script.lua.binding.LuaStack;
  * through JNI, so Lua first joins the words of a short command.
  */
 final class ScriptCommandReader {
-    private static final int MAX_JOINED_BYTES = 2048;
+    /** Lua's hash skips some bytes of a longer string, so commands that differ only in their key may collide. */
+    private static final int MAX_FULLY_HASHED_BYTES = 31;
+
+    // The first commands of a script are too few for collisions to matter, so they may be longer.
+    private static final int MAX_EARLY_JOINED_BYTES = 95;
+    private static final int EARLY_STEPS = 10_000;
 
     private final ScriptBudget budget;
 
@@ -41,7 +46,7 @@ final class ScriptCommandReader {
         budget.chargeValues(count);
         budget.chargeBytes(length);
         byte[] bytes = new byte[(int) length];
-        if (length <= MAX_JOINED_BYTES) {
+        if (length <= (budget.steps() < EARLY_STEPS ? MAX_EARLY_JOINED_BYTES : MAX_FULLY_HASHED_BYTES)) {
             stack.lua.lua_concat(stack.state, count);
             stack.view(1).get(bytes);
         } else {

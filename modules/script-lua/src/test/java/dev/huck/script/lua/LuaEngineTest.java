@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,26 @@ class LuaEngineTest extends LuaEngineTestBase {
     @Tag("long")
     void scriptThatRedisFinishesInSecondsIsNotStopped(String script, String result) throws IOException {
         assertEquals(result, run(script));
+    }
+
+    /** Lua's hash skips most bytes of a long string, so these commands would all collide if Lua joined their words. */
+    @Test
+    @Tag("long")
+    void commandsThatDifferOnlyInTheirKeyAreAsFastAsOtherCommands() throws IOException {
+        String script = "local v = ('x'):rep(%d) for i = 1, 1e5 do redis.call('set', 'k' .. i, v) end";
+        long tooLongToJoin = cpuNanos(script.formatted(3000));
+        long shorter = cpuNanos(script.formatted(500));
+        assertTrue(shorter < 3 * tooLongToJoin, shorter + " ns against " + tooLongToJoin + " ns");
+    }
+
+    private long cpuNanos(String script) throws IOException {
+        Duration start = cpuTime();
+        run(script);
+        return cpuTime().minus(start).toNanos();
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
     @ParameterizedTest
