@@ -6,6 +6,8 @@ return redis.error_reply("abc")
 --
 return redis.error_reply("-abc d")
 --
+return redis.error_reply("-abc").err
+--
 return redis.error_reply("")
 --
 return redis.status_reply("abc")

@@ -34,7 +34,7 @@ function redis.error_reply(...)
   if select("#", ...) ~= 1 or type(text) ~= "string" then
     return {err = "ERR wrong number or type of arguments"}
   elseif byte(text) == 45 then
-    return {err = text:sub(2)}
+    text = text:sub(2)
   end
   return {err = text:find(" ", 1, true) and text or "ERR " .. text}
 end
