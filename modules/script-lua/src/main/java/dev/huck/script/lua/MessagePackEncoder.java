@@ -126,11 +126,16 @@ final class MessagePackEncoder {
     private void entries(int depth) {
         lua.lua_pushnil(stack.state);
         while (lua.lua_next(stack.state, -2) != 0) {
-            lua.lua_pushvalue(stack.state, -2);
-            if (stack.type(-1) == LuaStack.POINTER) {
-                stack.apply("original", 1);
+            int type = stack.type(-2);
+            if (type == LuaStack.STRING) {
+                string(stack.view(-2));
+            } else {
+                lua.lua_pushvalue(stack.state, -2);
+                if (type == LuaStack.POINTER) {
+                    stack.apply("original", 1);
+                }
+                value(depth);
             }
-            value(depth);
             value(depth);
         }
     }

@@ -9,12 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Compiles scripts and function libraries, and caches the results. Compiling takes far longer than most scripts. */
 final class ScriptCompiler {
     private static final int MAX_SCRIPTS = 500;
     private static final int MAX_SOURCE_BYTES = 8 << 20;
     private static final byte BYTECODE_SIGNATURE = 0x1b;
+    /** The functions through which a script can get values with metamethods, which need slower code. */
+    private static final Pattern METAMETHOD_SOURCE = Pattern.compile("setmetatable|\\bload");
 
     private record Chunk(int reference, int bytes) {}
 
@@ -78,7 +81,7 @@ final class ScriptCompiler {
                 throw new CommandException(failure + stack.text(-1));
             }
             String text = new String(source, StandardCharsets.ISO_8859_1);
-            boolean hasMetamethods = text.contains("setmetatable") || text.contains("load");
+            boolean hasMetamethods = METAMETHOD_SOURCE.matcher(text).find();
             byte[] code = ChunkRewriter.rewrite((ByteBuffer) stack.lua.luaJ_dumptobuffer(stack.state), hasMetamethods);
             stack.checkStatus(stack.load(code, "="));
             stack.apply(adopter, 1);

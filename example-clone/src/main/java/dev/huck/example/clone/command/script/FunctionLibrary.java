@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.script;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.spi.ScriptEngine.Function;
+import dev.huck.raft.api.spi.ScriptEngine.Script;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -11,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * A library of Lua functions, loaded with {@code FUNCTION LOAD}.
  *
  * @param source the source code, as the client sent it
+ * @param code the source without its first line, as the script engine runs it
  * @param functions the functions that the library registers
  * @param revision the revision of the script engine that has listed the functions; another might list different ones
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record FunctionLibrary(String name, byte[] source, List<Function> functions, int revision) {
+record FunctionLibrary(String name, byte[] source, Script code, List<Function> functions, int revision) {
     private static final String NAME = "name=";
 
     /** Returns the function with the given name, ignoring case, or null if the library has no such function. */

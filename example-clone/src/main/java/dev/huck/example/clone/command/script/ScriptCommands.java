@@ -224,7 +224,7 @@ public final class ScriptCommands {
         admit(function.flags());
         ScriptEngine lua = engine(revision(context));
         runAtomically(() -> lua.call(
-                code(library.source()),
+                library.code(),
                 function.name(),
                 new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
                 reply));
@@ -251,20 +251,15 @@ public final class ScriptCommands {
         }
     }
 
-    private static Script code(byte[] library) {
-        return new Script(
-                ReplicatedScriptCache.name(library),
-                FunctionLibrary.LibraryHeader.of(library).code());
-    }
-
     /** Loads a library into the script engine to find the functions that it registers. */
     FunctionLibrary library(byte[] source, int revision) throws IOException {
-        String name = FunctionLibrary.LibraryHeader.of(source).name();
-        List<Function> functions = engine(revision).functions(code(source));
+        FunctionLibrary.LibraryHeader header = FunctionLibrary.LibraryHeader.of(source);
+        Script code = new Script(ReplicatedScriptCache.name(source), header.code());
+        List<Function> functions = engine(revision).functions(code);
         if (functions.isEmpty()) {
             throw new CommandException("ERR No functions registered");
         }
-        return new FunctionLibrary(name, source, functions, revision);
+        return new FunctionLibrary(header.name(), source, code, functions, revision);
     }
 
     private void load(WriteContext context, Command command, Reply reply) throws IOException {

@@ -21,18 +21,22 @@ public final class ReplyToLuaConverter implements Reply {
 
     private static final int STEPS_PER_VALUE = 20;
 
+    // Most replies are not aggregates, and need no arrays.
+    private static final AggregateKind[] NO_KINDS = {};
+    private static final int[] NO_COUNTS = {};
+
     private final LuaStack stack;
     private final boolean isResp3;
     private final BulkPusher bulks;
 
-    private AggregateKind[] kinds = new AggregateKind[8];
+    private AggregateKind[] kinds = NO_KINDS;
     /**
      * For each open aggregate, outermost first, the number of values still expected; {@code done} has the number
      * received.
      */
-    private int[] left = new int[8];
+    private int[] left = NO_COUNTS;
 
-    private int[] done = new int[8];
+    private int[] done = NO_COUNTS;
     private int depth;
     private boolean isError;
     private boolean isIncomplete;
@@ -79,9 +83,9 @@ public final class ReplyToLuaConverter implements Reply {
             return;
         }
         if (depth == kinds.length) {
-            kinds = Arrays.copyOf(kinds, 2 * depth);
-            left = Arrays.copyOf(left, 2 * depth);
-            done = Arrays.copyOf(done, 2 * depth);
+            kinds = Arrays.copyOf(kinds, 2 * depth + 2);
+            left = Arrays.copyOf(left, kinds.length);
+            done = Arrays.copyOf(done, kinds.length);
         }
         kinds[depth] = kind;
         left[depth] = kind == AggregateKind.MAP ? 2 * size : size;
