@@ -136,15 +136,13 @@ class AclRedisComparisonTest {
     }
 
     private void compare(ServerComparison comparison) throws Exception {
-        if (!RequiredPrograms.exists("redis-server")) {
-            RequiredPrograms.reportSkipped("redis-server is not on the path: its rules for users are not compared");
-            return;
-        }
+        // Users are replicated, so their rules and replies stay those of the released builds.
+        String program = RequiredPrograms.requireRedis70();
         Options options = Options.builder()
                 .address("127.0.0.1:0")
                 .directory(folder.resolve("node"))
                 .build();
-        try (ReferenceRedisServer redis = new ReferenceRedisServer(folder);
+        try (ReferenceRedisServer redis = new ReferenceRedisServer(program, folder);
                 Node node = Node.open(options, CloneMachine::new)) {
             comparison.run(redis.port(), Integer.parseInt(node.address().split(":")[1]));
         }

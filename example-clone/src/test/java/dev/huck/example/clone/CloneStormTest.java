@@ -230,7 +230,7 @@ class CloneStormTest {
             return Command.of("PSETEX", "a", random.nextInt(1, 200), 0);
         } else if (choice == 11 || choice == 12) {
             return Command.of("HSETEX", "hash0", "FNX", "PX", random.nextInt(1, 200), "FIELDS", 1, choice, 0);
-        } else if (choice == 11 || choice == 12) {
+        } else if (choice == 13 || choice == 14) {
             return commands.nextStreamOrGeoCommand();
         } else if (choice > 8) {
             return commands.next();

@@ -187,8 +187,8 @@ class FollowerClientTest {
             client.call("CONFIG", "RESETSTAT");
             client.call("ECHO", "x".repeat(10_000));
             String info = info(client);
-            assertEquals(10_000, field(info, "total_net_input_bytes"), 100);
-            assertEquals(10_000, field(info, "total_net_output_bytes"), 100);
+            assertEquals(10_000.0, (double) field(info, "total_net_input_bytes"), 100);
+            assertEquals(10_000.0, (double) field(info, "total_net_output_bytes"), 100);
             assertTrue(field(info, "used_memory_peak") >= field(info, "used_memory"), info);
             assertTrue(field(info, "used_memory_rss") > 10 << 20, info);
             assertEquals(0, field(info, "aof_enabled"));

@@ -31,11 +31,28 @@ public final class RequiredPrograms {
     /** Skips the test unless the first redis-server on the path has the version whose replies the clone gives. */
     public static void requireRedis88() throws IOException {
         require("redis-server");
-        Process process = new ProcessBuilder("redis-server", "--version").start();
-        String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String version = versionOf("redis-server");
         if (!version.contains(" v=8.8.")) {
             skip("the first redis-server on the path is not version 8.8, which conda-forge has: " + version.strip());
         }
+    }
+
+    /** Returns the first redis-server 7.0 on the path, and skips the test if there is none. */
+    public static String requireRedis70() throws IOException {
+        for (String folder : System.getenv().getOrDefault("PATH", "").split(java.io.File.pathSeparator, -1)) {
+            String program = Path.of(folder, "redis-server").toString();
+            if (!folder.isEmpty() && exists(program) && versionOf(program).contains(" v=7.0.")) {
+                return program;
+            }
+        }
+        String reason = "no redis-server on the path is version 7.0, which Debian 12 has";
+        reportSkipped(reason);
+        return Assumptions.abort(reason);
+    }
+
+    private static String versionOf(String program) throws IOException {
+        Process process = new ProcessBuilder(program, "--version").start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     /** Skips the test and prints the reason in a SKIPPED line, which the build collects. */

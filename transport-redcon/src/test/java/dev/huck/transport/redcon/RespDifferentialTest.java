@@ -171,9 +171,10 @@ class RespDifferentialTest {
 
     /**
      * Normalizes errors: Redis quotes an unknown command's raw bytes, while Huck replaces the bytes that are not UTF-8.
+     * And Redis 8 does not announce an empty list of arguments.
      */
     private static String errorsAsText(String replies) {
-        return UNKNOWN.matcher(replies)
+        return UNKNOWN.matcher(replies.replace(", with args beginning with: \r\n", "\r\n"))
                 .replaceAll(
                         line -> Matcher.quoteReplacement(new String(line.group().getBytes(ISO_8859_1), UTF_8)));
     }

@@ -52,7 +52,7 @@ public final class TransactionBuiltins {
                         arity(2),
                         (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
-                .read("info", atLeast(0), (context, command, reply) -> info(database, context, command, reply))
+                .read("info", atLeast(0), (context, command, reply) -> info(database, command, reply))
                 .container("pubsub", "Tells about subscriptions in the cluster.")
                 .read("pubsub|channels", arity(1, 2), TransactionBuiltins::pubSub)
                 .read("pubsub|shardchannels", arity(1, 2), TransactionBuiltins::pubSub)
@@ -70,7 +70,7 @@ public final class TransactionBuiltins {
      * Replies to a script's {@code INFO} with the fields that are the same on every node. In a transaction, the client's
      * node has replaced {@code INFO} with its own complete reply.
      */
-    private static void info(Database database, ReadContext context, Command command, Reply reply) {
+    private static void info(Database database, Command command, Reply reply) {
         List<String> sections = new ArrayList<>();
         if (asksFor(command, "server")) {
             sections.add("# Server\r\nredis_version:" + REDIS_VERSION + "\r\n");

@@ -32,7 +32,7 @@ final class WaitCommand {
 
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
-                CommandSpec.of("wait", Arity.arity(2), "blocking")
+                CommandSpec.of("wait", Arity.arity(2))
                         .help(
                                 "Returns how many other nodes have this connection's writes: at least all but one of a majority.",
                                 "numreplicas",
