@@ -38,7 +38,9 @@ final class ReleasedCloneProcess implements AutoCloseable {
             classPath.add(RepositoryPaths.resolve("testing/released/" + release + "/jars/" + module + ".jar")
                     .toString());
         }
-        classPath.add(System.getProperty("java.class.path")); // It supplies the libraries and this class.
+        // These paths supply this class and the libraries.
+        classPath.add(System.getProperty("java.class.path"));
+        classPath.add(System.getProperty("jdk.module.path", ""));
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",

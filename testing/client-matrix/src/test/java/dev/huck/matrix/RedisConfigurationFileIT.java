@@ -26,8 +26,13 @@ class RedisConfigurationFileIT {
     Path folder;
 
     private String file() throws Exception {
-        String text = "maxmemory 256mb\nmaxmemory-policy allkeys-lru\nnotify-keyspace-events Ex\nslowlog-max-len 7\n"
-                + "tracking-table-max-keys 9\n";
+        String text = """
+                maxmemory 256mb
+                maxmemory-policy allkeys-lru
+                notify-keyspace-events Ex
+                slowlog-max-len 7
+                tracking-table-max-keys 9
+                """;
         return Files.writeString(folder.resolve("redis.conf"), text).toString();
     }
 
