@@ -129,6 +129,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void redeliveryDeliversNoElementTwiceUnlessANodeCrashes() {
         onABadNetwork(lists(() -> redelivering(4000)))
                 .seeds(SEEDS)

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code redeliver-after} with queue workers on a cluster of real processes. */
 @Timeout(180)
-@Tag("ci")
+@Tag("long")
 class PopRedeliveryIT {
     private static final int JOBS = 100_000;
     private static final int WORKERS = 8;

@@ -111,6 +111,7 @@ class RedisComparisonIT {
     }
 
     @Test
+    @Tag("long")
     void commandsOnLargeCollectionsGetTheSameRepliesAsInRedis() throws Exception {
         compare(commands -> commands.large().next(), COMMANDS);
     }
