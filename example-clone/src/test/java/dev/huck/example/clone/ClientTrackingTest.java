@@ -265,6 +265,14 @@ class ClientTrackingTest {
     }
 
     @Test
+    void quitEndsTrackingWhileTheSocketIsStillOpen() throws Exception {
+        Await.until("earlier clients have left", () -> stats().contains("tracking_clients:0"));
+        track("");
+        assertEquals("OK", client.call("QUIT"));
+        assertTrue(stats().contains("tracking_clients:0"), stats());
+    }
+
+    @Test
     void resetAndDisconnectEmptyTheTable() throws Exception {
         try (RespTestClient second = connect(CLUSTER, follower)) {
             pipeline(second, "CLIENT TRACKING ON", "MGET a b");

@@ -89,7 +89,7 @@ public final class RespConnectionCommands {
                 (dispatcher, command) -> dispatcher.reset());
         table.add(
                 CommandSpec.of("quit", atLeast(0), ALWAYS_ALLOWED_FLAGS).help("Closes the connection."),
-                (dispatcher, command) -> dispatcher.end(ReplySink::ok));
+                (dispatcher, command) -> dispatcher.quit());
     }
 
     /** Returns the descriptions of the transport's commands, for {@code COMMAND}. */

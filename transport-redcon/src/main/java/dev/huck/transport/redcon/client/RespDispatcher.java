@@ -202,6 +202,14 @@ public final class RespDispatcher {
         });
     }
 
+    /** Answers {@code QUIT}. Tracking ends with the reply, because the socket may stay open for another second. */
+    void quit() {
+        if (info().tracking() != null) {
+            session.reset();
+        }
+        end(ReplySink::ok);
+    }
+
     /** Closes the connection at once, without a reply and without sending the earlier replies. */
     void abort() {
         ended = true;

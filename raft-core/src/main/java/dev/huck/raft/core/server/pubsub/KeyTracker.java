@@ -66,6 +66,9 @@ public final class KeyTracker implements KeyListener {
      * @param mayRead whether the client's user may read a key
      */
     public void start(ReplyQueue replies, TrackingOptions options, Predicate<byte[]> mayRead) {
+        if (replies.isClosed()) {
+            return; // The disconnect has overtaken the command, and nothing would end the tracking.
+        }
         TrackingClient client = clients.get(replies);
         if (client == null) {
             client = new TrackingClient(replies, sender, options, mayRead);
