@@ -26,7 +26,8 @@ class RedisConfigurationFileIT {
     Path folder;
 
     private String file() throws Exception {
-        String text = """
+        String text =
+                """
                 maxmemory 256mb
                 maxmemory-policy allkeys-lru
                 notify-keyspace-events Ex
