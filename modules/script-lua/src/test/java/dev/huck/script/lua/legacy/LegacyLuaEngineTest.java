@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +39,6 @@ class LegacyLuaEngineTest extends LegacyLuaEngineTestBase {
                 "local function spin() while true do end end"
                         + " local function f() pcall(f) while true do pcall(spin) end end f()"
             })
-    @Tag("ci")
     void endlessScriptIsStoppedAtTheSameStepEachTime(String script) throws IOException {
         assertTrue(failure(script).contains("too many steps"));
         int calls = called.size();

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the step limit for long strings with the same hash. Each script here would terminate without the limit, so a
  * test passes only if the collisions are charged.
  */
-@Tag("long")
 class LuaHashCollisionCounterTest extends LegacyLuaEngineTestBase {
     private static final String REST = "local all, rest = {}, ('x'):rep(2000) ";
     /** Builds one string of 15,000 records, without creating a string for any single record. */
@@ -39,7 +37,6 @@ class LuaHashCollisionCounterTest extends LegacyLuaEngineTestBase {
                 "TEXT for record in text:gmatch('[^,]+') do all[record] = true end",
                 "TEXT text:gsub('([^,]+)', '%1')"
             })
-    @Tag("ci")
     void scriptWithTooManyCollidingStringsIsStopped(String script) throws IOException {
         String failure = failure(REST + script.replace("TEXT", TEXT) + " redis.call('after')");
         assertTrue(failure.contains("long strings that differ in only a few bytes"), failure);
