@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,32 @@ class ClusterWideClientsTest {
                     subscriber.call("UNSUBSCRIBE");
                     assertEquals(0L, client.call("PUBLISH", "news", "b"));
                 }
+            }
+        }
+    }
+
+    @Test
+    void subscriptionGetsMessagesBeforeItsClientHasReadAnyConfirmation() throws IOException {
+        try (RespTestClient subscriber = connect(1);
+                RespTestClient client = connect(1)) {
+            subscriber.call("SUBSCRIBE", "result0");
+            for (int i = 1; i <= 30; i++) {
+                subscriber.send("UNSUBSCRIBE", "result" + (i - 1));
+                subscriber.send("SUBSCRIBE", "result" + i, "extra" + i);
+                // The node's own count shows the subscription before the cluster counts it.
+                String active = "pubsub_channels:" + (i + 1) + "\r";
+                await().pollInSameThread().pollInterval(Duration.ZERO).until(() -> String.valueOf(
+                                client.call("INFO", "stats"))
+                        .contains(active));
+                client.call("PUBLISH", "result" + i, "done");
+                assertEquals(List.of("unsubscribe", "result" + (i - 1), i - 1L), subscriber.receive());
+                assertEquals(List.of("subscribe", "result" + i, (long) i), subscriber.receive());
+                assertEquals(List.of("subscribe", "extra" + i, i + 1L), subscriber.receive());
+                assertEquals(List.of("message", "result" + i, "done"), subscriber.receive());
+            }
+            subscriber.send("UNSUBSCRIBE");
+            for (int i = 0; i <= 30; i++) {
+                subscriber.receive();
             }
         }
     }

@@ -28,7 +28,6 @@ import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,6 +56,8 @@ public final class ClientHandler
 
     /** The subscriptions of this connection; null until its first subscription. Set by the state machine thread. */
     private volatile @Nullable ClientSubscriptions subscriptions;
+    /** The newest subscription change that waits for the cluster to count it. State machine thread only. */
+    private @Nullable QueuedClientCommand lastChangeAwaitingCount;
 
     private int taken;
     /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
@@ -490,31 +491,80 @@ public final class ClientHandler
         }
         listens = true;
         pendingSubscriptionChanges.incrementAndGet();
-        QueuedClientCommand change = QueuedClientCommand.deferred(replies, () -> runSubscriptionChange(task));
-        change.changesSubscriptions = true;
-        if (!pipeline.enqueuePrepared(change, command)) {
+        SubscriptionChange change = new SubscriptionChange(task);
+        if (pipeline.enqueuePrepared(change.operation, command)) {
+            pipeline.flush();
+            runner.execute(change::runIfPreviousAwaitsCount);
+        } else {
             pendingSubscriptionChanges.decrementAndGet();
         }
     }
 
-    /** Runs the subscription command at the head of the queue. State machine thread only. */
-    private CompletionStage<Consumer<Reply>> runSubscriptionChange(Consumer<ClientSubscriptions> task) {
-        if (replies.isClosed()) {
-            return CompletableFuture.completedFuture(ClientHandler::writeNothing);
+    /** A queued command that changes the connection's subscriptions. Its methods run on the state machine thread. */
+    private final class SubscriptionChange {
+        private final Consumer<ClientSubscriptions> task;
+        private final QueuedClientCommand operation = QueuedClientCommand.deferred(replies, this::answer);
+        private boolean hasRun;
+        /** Completes when the cluster counts the change; null until the change waits for that. */
+        private @Nullable CompletionStage<Void> counted;
+
+        SubscriptionChange(Consumer<ClientSubscriptions> task) {
+            this.task = task;
+            operation.changesSubscriptions = true;
         }
-        ClientSubscriptions own = subscriptions();
-        own.holdMessages(runner.subscriberReporter().isUnreported());
-        task.accept(own);
-        pendingSubscriptionChanges.decrementAndGet();
-        // Of pipelined changes only the last one waits, so that they share log entries.
-        QueuedClientCommand next = Objects.requireNonNull(replies.queue.head()).next;
-        if (next != null && next.changesSubscriptions && own.canHoldMore()) {
-            return CompletableFuture.completedFuture(ClientHandler::writeNothing);
+
+        /**
+         * Makes the change without waiting for the previous change's confirmation. A client such as Celery sends
+         * {@code SUBSCRIBE} directly after {@code UNSUBSCRIBE}, and expects messages before it has read a reply.
+         */
+        void runIfPreviousAwaitsCount() {
+            QueuedClientCommand previous = lastChangeAwaitingCount;
+            if (!hasRun
+                    && previous != null
+                    && previous.next == operation
+                    && !replies.isClosed()
+                    && subscriptions().startNextGroup()) {
+                run();
+                var unused = awaitCount();
+            }
         }
-        return runner.subscriberReporter().whenReported().thenApply(counted -> {
-            own.releaseMessages();
-            return ClientHandler::writeNothing;
-        });
+
+        private void run() {
+            hasRun = true;
+            subscriptions().holdMessages();
+            task.accept(subscriptions());
+            pendingSubscriptionChanges.decrementAndGet();
+        }
+
+        private CompletionStage<Void> awaitCount() {
+            if (counted == null) {
+                lastChangeAwaitingCount = operation;
+                counted = runner.subscriberReporter().whenReported();
+            }
+            return counted;
+        }
+
+        /** Starts the reply, when the command is at the head of the queue. */
+        private CompletionStage<Consumer<Reply>> answer() {
+            if (replies.isClosed()) {
+                return CompletableFuture.completedFuture(ClientHandler::writeNothing);
+            }
+            if (!hasRun) {
+                run();
+                // Of pipelined changes only the last one waits, so that they share log entries.
+                QueuedClientCommand next = operation.next;
+                if (next != null && next.changesSubscriptions && subscriptions().canHoldMore()) {
+                    return CompletableFuture.completedFuture(ClientHandler::writeNothing);
+                }
+            }
+            return awaitCount().thenApply(done -> {
+                if (lastChangeAwaitingCount == operation) {
+                    lastChangeAwaitingCount = null;
+                }
+                subscriptions().releaseFirstGroup();
+                return ClientHandler::writeNothing;
+            });
+        }
     }
 
     /** Returns the subscriptions of this connection. State machine thread only. */

@@ -4,18 +4,16 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
-import dev.huck.raft.core.server.machine.SubscriptionKey;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,10 +55,10 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     private @Nullable List<Consumer<ReplySink>> held;
 
     private long heldBytes;
-    /** The subscriptions whose confirmations are held. */
-    private Set<SubscriptionKey> unconfirmed = Set.of();
-
-    private BooleanSupplier isUnreported = () -> false;
+    /** The sizes of the groups of held messages, oldest first, apart from the last group. */
+    private final ArrayDeque<Integer> groupSizes = new ArrayDeque<>();
+    /** The sum of {@link #groupSizes}. */
+    private int groupedCount;
 
     /** Writes to a connection between its replies. */
     public interface MessageSender {
@@ -102,9 +100,6 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         for (ByteBuffer name : wanted) {
             if (of(kind).add(name)) {
                 subscriptions.add(kind, name, this);
-                if (held != null) {
-                    unconfirmed.add(new SubscriptionKey(kind, name));
-                }
             }
             confirm(kind.subscribed, kind, name);
         }
@@ -206,9 +201,6 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
 
     @Override
     public void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message) {
-        if (held != null && isUnreported.getAsBoolean() && unconfirmed.contains(new SubscriptionKey(kind, name))) {
-            return; // The message precedes the subscription in the log.
-        }
         push(to -> {
             to.push(kind == SubscriptionType.PATTERN ? 4 : 3);
             to.text(kind.message);
@@ -246,16 +238,12 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     }
 
     /**
-     * Holds confirmations and messages back until {@link #releaseMessages}. A new subscription collects messages from
-     * the moment the cluster may count it, which is before this node can confirm it.
-     *
-     * @param isUnreported true as long as the cluster can't have counted the following changes
+     * Holds confirmations and messages back until they are released. A new subscription collects messages at once,
+     * although it is confirmed only when the cluster counts it.
      */
-    public void holdMessages(BooleanSupplier isUnreported) {
+    public void holdMessages() {
         if (held == null) {
             held = new ArrayList<>();
-            unconfirmed = new HashSet<>();
-            this.isUnreported = isUnreported;
         }
     }
 
@@ -264,12 +252,41 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         return heldBytes < MAX_HELD_BYTES;
     }
 
-    /** Sends the held confirmations and messages, in order. */
-    public void releaseMessages() {
+    /**
+     * Separates the held messages from later ones, which are released separately.
+     *
+     * @return false if no messages are being held, or too many
+     */
+    public boolean startNextGroup() {
+        if (held == null || !canHoldMore()) {
+            return false;
+        }
+        groupSizes.add(held.size() - groupedCount);
+        groupedCount = held.size();
+        return true;
+    }
+
+    /** Sends the oldest group of held confirmations and messages, in order. */
+    public void releaseFirstGroup() {
+        if (held == null || groupSizes.isEmpty()) {
+            releaseMessages();
+            return;
+        }
+        int before = held.size();
+        List<Consumer<ReplySink>> first = held.subList(0, groupSizes.remove());
+        List<Consumer<ReplySink>> released = List.copyOf(first);
+        first.clear();
+        groupedCount -= released.size();
+        heldBytes -= heldBytes * released.size() / Math.max(1, before); // An estimate: the sizes are not kept.
+        released.forEach(message -> sender.push(replies, message));
+    }
+
+    private void releaseMessages() {
         List<Consumer<ReplySink>> released = held == null ? List.of() : held;
         held = null;
         heldBytes = 0;
-        unconfirmed = Set.of();
+        groupSizes.clear();
+        groupedCount = 0;
         released.forEach(this::push);
     }
 }

@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,13 +123,6 @@ public final class SubscriberCountReporter {
             host.schedule(0, () -> {}); // The end of that batch starts the round.
         }
         return reported;
-    }
-
-    /** Returns a test that is true until the table may include the changes that are made from now on. */
-    public BooleanSupplier isUnreported() {
-        long lastSent = lastRevision;
-        return () -> state.subscriberCounts().isCounted(self)
-                && state.subscriberCounts().of(self).revision() <= lastSent;
     }
 
     /** Reacts to the changes of the table and the registry in the current batch. */

@@ -67,14 +67,14 @@ class SubscriberCountReporterTest {
     }
 
     @Test
-    void subscriptionReceivesExactlyTheMessagesThatCountIt() {
+    void subscriptionReceivesTheMessagesThatPrecedeItsConfirmation() {
         TestClient client = node.connect().send("subscribe news");
         assertEquals("", client.received());
         node.commit("raft publish news early");
         assertEquals("", client.received());
         node.commitAll();
         node.commit("raft publish news counted");
-        assertEquals(CONFIRMATION + " *3 $message $news $counted", client.received());
+        assertEquals(CONFIRMATION + " *3 $message $news $early *3 $message $news $counted", client.received());
     }
 
     @Test
