@@ -37,12 +37,13 @@ class ClusterWideClientsTest {
             try (RespTestClient subscriber = connect(node);
                     RespTestClient client = connect(node + 1)) {
                 for (int i = 0; i < 5; i++) {
-                    subscriber.call("SUBSCRIBE", "news");
-                    assertEquals(List.of("news", 1L), client.call("PUBSUB", "NUMSUB", "news"));
-                    assertEquals(1L, client.call("PUBLISH", "news", "a"));
-                    assertEquals(List.of("message", "news", "a"), subscriber.receive());
+                    String news = "news" + node + i;
+                    subscriber.call("SUBSCRIBE", news);
+                    assertEquals(List.of(news, 1L), client.call("PUBSUB", "NUMSUB", news));
+                    assertEquals(1L, client.call("PUBLISH", news, "a"));
+                    assertEquals(List.of("message", news, "a"), subscriber.receive());
                     subscriber.call("UNSUBSCRIBE");
-                    assertEquals(0L, client.call("PUBLISH", "news", "b"));
+                    assertEquals(0L, client.call("PUBLISH", news, "b"));
                 }
             }
         }
