@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Invalidates the keys that this node's clients cache, as this node applies the log. A caching client's commands run on
- * its own node, so each reply and each change has its place in one sequence, whoever the leader is. While no client
+ * that client's node, so replies and invalidations stay in log order, also across leader changes. While no client
  * tracks keys, the state machine has no listener. State machine thread only.
  */
 public final class KeyTracker implements KeyListener {
