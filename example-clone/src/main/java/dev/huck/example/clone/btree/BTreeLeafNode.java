@@ -99,6 +99,6 @@ final class BTreeLeafNode extends BTreeNode {
     void append(BTreeNode right, byte[] bound) {
         marks |= ((BTreeLeafNode) right).marks << keys.count();
         keys = keys.concat(right.keys);
-        values = values.concat(((BTreeLeafNode) right).values);
+        values = values.concat(((BTreeLeafNode) right).values.plain());
     }
 }

@@ -4,7 +4,7 @@ package dev.huck.example.clone.btree;
  * A list of byte strings that holds the keys or values of a tree node. A method that returns a list may invalidate this
  * list, so the caller must use only the result.
  */
-sealed interface ByteStringList permits PackedByteStrings, UnpackedByteStrings {
+sealed interface ByteStringList permits OverlaidByteStrings, PackedByteStrings, UnpackedByteStrings {
 
     /** Returns the string at an index. The caller must not modify the array. */
     byte[] get(int at);
@@ -32,9 +32,14 @@ sealed interface ByteStringList permits PackedByteStrings, UnpackedByteStrings {
     /** Returns a copy of the strings from index {@code from} (inclusive) to index {@code to} (exclusive). */
     ByteStringList slice(int from, int to);
 
-    /** Returns a copy of all strings, for a node whose original belongs to a capture. */
+    /** Returns a list with the same strings whose changes leave this list alone, as it belongs to a capture. */
     ByteStringList copy(CopyOnWriteTracker captures);
 
-    /** Returns the concatenation of this list and another list. */
+    /** Returns the concatenation of this list and a {@linkplain #plain plain} list. */
     ByteStringList concat(ByteStringList right);
+
+    /** Returns these strings as a list that is either packed or unpacked, without an overlay. */
+    default ByteStringList plain() {
+        return this;
+    }
 }

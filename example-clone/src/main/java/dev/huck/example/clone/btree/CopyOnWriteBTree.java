@@ -411,7 +411,6 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** Removes all entries, in constant time. */
     public void clear() {
         flushWrites();
-        captures.dropSpareArrays();
         root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         size = 0;
         bytes = 0;

@@ -37,6 +37,26 @@ final class PackedByteStrings implements ByteStringList {
         this.ends = ends;
     }
 
+    /** Returns a list of the given strings, which is packed unless a string is too long. */
+    static ByteStringList packIfShort(byte[][] strings) {
+        int[] ends = new int[strings.length];
+        int length = strings.length == 0 ? 0 : strings[0].length;
+        int used = 0;
+        for (int i = 0; i < strings.length; i++) {
+            if (strings[i].length > MAX_STRING_BYTES) {
+                return new UnpackedByteStrings(strings);
+            }
+            length = strings[i].length == length ? length : MIXED_LENGTHS;
+            used += strings[i].length;
+            ends[i] = used;
+        }
+        byte[] bytes = new byte[used + used / 8];
+        for (int i = 0; i < strings.length; i++) {
+            System.arraycopy(strings[i], 0, bytes, ends[i] - strings[i].length, strings[i].length);
+        }
+        return new PackedByteStrings(bytes, strings.length, length, length == MIXED_LENGTHS ? ends : ALL_EQUAL);
+    }
+
     int count() {
         return count;
     }
@@ -166,7 +186,7 @@ final class PackedByteStrings implements ByteStringList {
 
     @Override
     public ByteStringList copy(CopyOnWriteTracker captures) {
-        return new PackedByteStrings(captures.copy(bytes, start(count)), count, length, ends.clone());
+        return new OverlaidByteStrings(captures, this);
     }
 
     @Override

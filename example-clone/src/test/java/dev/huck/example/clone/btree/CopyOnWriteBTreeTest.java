@@ -140,6 +140,49 @@ class CopyOnWriteBTreeTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {0, 1, 2, 3})
+    void valuesWrittenDuringAndBetweenCapturesAreKept(long seed) {
+        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+        CopyOnWriteBTree tree = new CopyOnWriteBTree();
+        NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+        for (int round = 0; round < 80; round++) {
+            NavigableMap<byte[], byte[]> before = new TreeMap<>(model);
+            CopyOnWriteBTree.CapturedView view = tree.capture();
+            int writes = 1 + random.nextInt(300);
+            for (int step = 0; step < 2 * writes; step++) {
+                if (step == writes) {
+                    assertSame(before, entries(view), "seed " + seed + ", round " + round);
+                    view.release();
+                }
+                byte[] key = key(random.nextInt(500));
+                // With seed 0 all values have one length and no key is removed, so leaves are overwritten in place.
+                byte[] value = new byte[random.nextInt(30) < seed ? random.nextInt(600) : 8];
+                random.nextBytes(value);
+                if (random.nextInt(10) < seed) {
+                    tree.remove(key);
+                    model.remove(key);
+                } else {
+                    tree.put(key, value);
+                    model.put(key, value);
+                }
+            }
+        }
+    }
+
+    @Test
+    void writeDuringACaptureDoesNotCopyTheOtherValuesOfItsLeaf() {
+        CopyOnWriteBTree tree = new CopyOnWriteBTree();
+        tree.put(key(1), new byte[100]);
+        tree.put(key(2), new byte[100]);
+        CopyOnWriteBTree.CapturedView view = tree.capture();
+        tree.put(key(1), new byte[100]);
+        List<byte[]> arrays = new ArrayList<>();
+        view.visit(key(2), (key, marked, bytes, offset, length) -> !arrays.add(bytes));
+        tree.visit(key(2), (key, marked, bytes, offset, length) -> !arrays.add(bytes));
+        org.junit.jupiter.api.Assertions.assertSame(arrays.get(0), arrays.get(1));
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24, 25, 26})
     void capturedViewIsUnaffectedByLaterWrites(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);

@@ -1,0 +1,170 @@
+package dev.huck.example.clone.btree;
+
+import java.util.Arrays;
+
+/**
+ * The values of a leaf that has changed while a capture still reads its packed array. The array stays shared and
+ * unchanged, and only the new values are stored. Random writes reach nearly every leaf during a large snapshot, so
+ * copying the arrays would double the memory that the data needs.
+ *
+ * <p>The list becomes a plain list again at the first change after the last capture was released, or when it has many
+ * changes.
+ */
+final class OverlaidByteStrings implements ByteStringList {
+    /** The number of changes after which a copy of all strings is cheaper than the overlay. */
+    static final int MAX_CHANGES = CopyOnWriteBTree.CAPACITY / 4;
+
+    private final CopyOnWriteTracker captures;
+    private final PackedByteStrings shared;
+    /** The strings that were set or inserted, oldest first. */
+    private ByteStringList added;
+
+    private int addedCount;
+    private int changes;
+    /** For each string its index in {@link #shared}, or the complement of its index in {@link #added}. */
+    private byte[] sources;
+
+    OverlaidByteStrings(CopyOnWriteTracker captures, PackedByteStrings shared) {
+        this.captures = captures;
+        this.shared = shared;
+        this.added = new PackedByteStrings();
+        this.sources = new byte[shared.count()];
+        for (int at = 0; at < sources.length; at++) {
+            sources[at] = (byte) at;
+        }
+    }
+
+    private OverlaidByteStrings(OverlaidByteStrings original) {
+        this.captures = original.captures;
+        this.shared = original.shared;
+        this.added = original.added.slice(0, original.addedCount);
+        this.addedCount = original.addedCount;
+        this.changes = original.changes;
+        this.sources = original.sources.clone();
+    }
+
+    private ByteStringList listOf(int at) {
+        return sources[at] < 0 ? added : shared;
+    }
+
+    private int indexOf(int at) {
+        return sources[at] < 0 ? ~sources[at] : sources[at];
+    }
+
+    @Override
+    public byte[] get(int at) {
+        return listOf(at).get(indexOf(at));
+    }
+
+    @Override
+    public int length(int at) {
+        return listOf(at).length(indexOf(at));
+    }
+
+    @Override
+    public boolean visitValue(int at, byte[] key, boolean marked, CopyOnWriteBTree.EntryVisitor visitor) {
+        return listOf(at).visitValue(indexOf(at), key, marked, visitor);
+    }
+
+    @Override
+    public int compare(int at, byte[] other) {
+        return listOf(at).compare(indexOf(at), other);
+    }
+
+    @Override
+    public int comparePrefix(int at, int length, byte[] other) {
+        return listOf(at).comparePrefix(indexOf(at), length, other);
+    }
+
+    @Override
+    public ByteStringList set(int at, byte[] string) {
+        if (!keepsOverlay()) {
+            return merged().set(at, string);
+        }
+        if (sources[at] < 0) {
+            added = added.set(indexOf(at), string);
+        } else {
+            sources[at] = add(string);
+        }
+        return this;
+    }
+
+    @Override
+    public ByteStringList insert(int at, byte[] string) {
+        if (!keepsOverlay()) {
+            return merged().insert(at, string);
+        }
+        sources = Arrays.copyOf(sources, sources.length + 1);
+        System.arraycopy(sources, at, sources, at + 1, sources.length - 1 - at);
+        sources[at] = add(string);
+        return this;
+    }
+
+    @Override
+    public ByteStringList remove(int at) {
+        if (!keepsOverlay()) {
+            return merged().remove(at);
+        }
+        if (sources[at] < 0) {
+            added = added.set(indexOf(at), new byte[0]); // Frees the memory, and keeps the later indexes.
+        }
+        System.arraycopy(sources, at + 1, sources, at, sources.length - 1 - at);
+        sources = Arrays.copyOf(sources, sources.length - 1);
+        changes++;
+        return this;
+    }
+
+    private byte add(byte[] string) {
+        added = added.insert(addedCount, string);
+        changes++;
+        return (byte) ~addedCount++;
+    }
+
+    private boolean keepsOverlay() {
+        return changes < MAX_CHANGES && captures.hasCaptures();
+    }
+
+    /** Returns these strings as a plain list, in the shared array itself if no capture reads it and the strings fit. */
+    private ByteStringList merged() {
+        if (captures.hasCaptures() || !fitsInPlace()) {
+            return slice(0, sources.length);
+        }
+        ByteStringList list = shared;
+        for (int at = 0; at < sources.length; at++) {
+            if (sources[at] < 0) {
+                list = list.set(at, get(at));
+            }
+        }
+        return list;
+    }
+
+    private boolean fitsInPlace() {
+        boolean fits = sources.length == shared.count();
+        for (int at = 0; fits && at < sources.length; at++) {
+            fits = sources[at] < 0 ? length(at) == shared.length(at) : sources[at] == at;
+        }
+        return fits;
+    }
+
+    @Override
+    public ByteStringList slice(int from, int to) {
+        byte[][] strings = new byte[to - from][];
+        Arrays.setAll(strings, i -> get(from + i));
+        return PackedByteStrings.packIfShort(strings);
+    }
+
+    @Override
+    public ByteStringList copy(CopyOnWriteTracker captures) {
+        return new OverlaidByteStrings(this);
+    }
+
+    @Override
+    public ByteStringList concat(ByteStringList right) {
+        return plain().concat(right);
+    }
+
+    @Override
+    public ByteStringList plain() {
+        return slice(0, sources.length);
+    }
+}
