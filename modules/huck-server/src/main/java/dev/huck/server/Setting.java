@@ -77,7 +77,7 @@ enum Setting {
             "version",
             "newest version of the peer protocol to use, so that a rolling upgrade can be rolled"
                     + " back (default: the newest supported version)"),
-    SNAPSHOT_EVERY("size", "log growth after which a snapshot is taken (default: 64mb)"),
+    SNAPSHOT_EVERY("size", "log growth after which a snapshot is taken (default: 64mb, or half a snapshot if more)"),
     SNAPSHOTS_KEPT("number", "number of snapshots to keep (default: 2)"),
     SNAPSHOTS_FROM_MEMBERS("", "as leader, delegate the sending of snapshots to learners or followers"),
     SNAPSHOT_RATE("size", "maximum bytes of snapshots that this node sends per second (default: unlimited)"),

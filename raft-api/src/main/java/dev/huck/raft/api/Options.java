@@ -388,9 +388,21 @@ public final class Options {
         return values.joinTimeout;
     }
 
-    /** @return how many bytes of log entries are written between snapshots; default 64 MiB */
+    /** @return how many bytes of log entries are written between snapshots, at least; default 64 MiB */
     public long snapshotEveryBytes() {
         return values.snapshotEveryBytes;
+    }
+
+    /**
+     * How many bytes of log entries are written between a snapshot and the next one. Unless
+     * {@link Builder#snapshotEveryBytes} was called, the interval grows with the data, so that the cost of snapshots per
+     * write does not.
+     *
+     * @param snapshotBytes the size of the newest snapshot; 0 if there is none
+     * @return {@link #snapshotEveryBytes}, or by default half of the snapshot's size if that is more
+     */
+    public long snapshotIntervalBytes(long snapshotBytes) {
+        return Math.max(values.snapshotEveryBytes, values.isSnapshotIntervalFixed ? 0 : snapshotBytes / 2);
     }
 
     /** @return how many snapshots to keep; default 2 */
@@ -550,6 +562,7 @@ public final class Options {
         private Duration requestTimeout = Duration.ofSeconds(10);
         private Duration joinTimeout = Duration.ofSeconds(30);
         private long snapshotEveryBytes = 64L << 20;
+        private boolean isSnapshotIntervalFixed;
         private int snapshotsKept = 2;
         private long logTailBytes = 16L << 20;
         private Duration sessionExpiry = Duration.ofHours(1);
@@ -611,6 +624,7 @@ public final class Options {
             this.requestTimeout = other.requestTimeout;
             this.joinTimeout = other.joinTimeout;
             this.snapshotEveryBytes = other.snapshotEveryBytes;
+            this.isSnapshotIntervalFixed = other.isSnapshotIntervalFixed;
             this.snapshotsKept = other.snapshotsKept;
             this.logTailBytes = other.logTailBytes;
             this.sessionExpiry = other.sessionExpiry;
@@ -921,9 +935,10 @@ public final class Options {
             return this;
         }
 
-        /** Sets {@link Options#snapshotEveryBytes}. */
+        /** Sets {@link Options#snapshotEveryBytes}, as an interval that does not grow with the data. */
         public Builder snapshotEveryBytes(long value) {
             this.snapshotEveryBytes = value;
+            this.isSnapshotIntervalFixed = true;
             return this;
         }
 

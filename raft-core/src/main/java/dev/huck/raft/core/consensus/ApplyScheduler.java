@@ -33,6 +33,7 @@ final class ApplyScheduler {
      */
     private LogPosition fallback = LogPosition.START;
 
+    private long snapshotIntervalBytes;
     private long bytesSinceSnapshot;
     private boolean takingSnapshot;
     /** Whether the state machine's state may be wrong, so that it has to be rebuilt. */
@@ -43,6 +44,7 @@ final class ApplyScheduler {
     ApplyScheduler(Raft raft, LogPosition snapshot) {
         this.raft = raft;
         this.snapshot = snapshot;
+        this.snapshotIntervalBytes = raft.limits.snapshotEveryBytes();
         this.dispatchedIndex = snapshot.index();
         this.applied = snapshot.index();
     }
@@ -100,7 +102,7 @@ final class ApplyScheduler {
             }
         }
         raft.log.evict(Math.min(dispatchedIndex, raft.lastUnneeded()));
-        if (bytesSinceSnapshot > raft.limits.snapshotEveryBytes() && !takingSnapshot) {
+        if (bytesSinceSnapshot > snapshotIntervalBytes && !takingSnapshot) {
             takingSnapshot = true;
             raft.outbox.add(new RaftEffect.TakeSnapshot());
         }
@@ -193,10 +195,13 @@ final class ApplyScheduler {
     }
 
     private long maxKeptBytes() {
-        long every = raft.limits.snapshotEveryBytes();
-        return every < Long.MAX_VALUE / MAX_SNAPSHOT_INTERVALS_KEPT
-                ? every * MAX_SNAPSHOT_INTERVALS_KEPT
+        return snapshotIntervalBytes < Long.MAX_VALUE / MAX_SNAPSHOT_INTERVALS_KEPT
+                ? snapshotIntervalBytes * MAX_SNAPSHOT_INTERVALS_KEPT
                 : Long.MAX_VALUE;
+    }
+
+    void setSnapshotInterval(long bytes) {
+        snapshotIntervalBytes = bytes;
     }
 
     void snapshotSaved(LogPosition position) {

@@ -155,6 +155,11 @@ final class EventDispatcher implements RaftEvent.Handler {
     }
 
     @Override
+    public void on(RaftEvent.SnapshotIntervalChanged changed) {
+        raft.applyScheduler.setSnapshotInterval(changed.bytes());
+    }
+
+    @Override
     public void on(RaftEvent.SnapshotChunkRead chunk) {
         if (raft.role instanceof Leader leading) {
             leading.replication.chunkRead(chunk);

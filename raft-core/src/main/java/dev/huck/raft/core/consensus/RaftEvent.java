@@ -49,6 +49,8 @@ public sealed interface RaftEvent {
 
         void on(SnapshotAbandoned abandoned);
 
+        void on(SnapshotIntervalChanged changed);
+
         void on(SnapshotChunkRead chunk);
 
         void on(SnapshotChunkStored stored);
@@ -258,6 +260,18 @@ public sealed interface RaftEvent {
 
     /** The snapshot that {@link RaftEffect.TakeSnapshot} asked for was not taken; the log is kept. */
     record SnapshotAbandoned() implements RaftEvent {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * The snapshot interval has changed with the size of the data.
+     *
+     * @param bytes the applied payload after which a snapshot is taken
+     */
+    record SnapshotIntervalChanged(long bytes) implements RaftEvent {
         @Override
         public void handle(Handler handler) {
             handler.on(this);

@@ -7,32 +7,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when the state machine takes a snapshot, for an engine whose log does not request snapshots itself.
  * Thread-safe.
  */
 public final class SnapshotScheduler {
-    private final long everyBytes;
+    private final LongSupplier intervalBytes;
     private final ReplicatedMachine machine;
     private List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
     private long bytes;
     private boolean saving;
 
     /**
-     * Creates a scheduler that takes a snapshot whenever the log has grown by a fixed amount.
+     * Creates a scheduler that takes a snapshot whenever the log has grown by an interval.
      *
-     * @param everyBytes the number of bytes by which the log may grow between two snapshots
+     * @param intervalBytes supplies the number of bytes by which the log may grow between two snapshots
      */
-    public SnapshotScheduler(long everyBytes, ReplicatedMachine machine) {
-        this.everyBytes = everyBytes;
+    public SnapshotScheduler(LongSupplier intervalBytes, ReplicatedMachine machine) {
+        this.intervalBytes = intervalBytes;
         this.machine = machine;
     }
 
     /** Records the growth of the log in bytes, and starts a snapshot if the threshold is reached. */
     public synchronized void onLogGrown(int by) {
         bytes += by;
-        if (bytes >= everyBytes && !saving) {
+        if (bytes >= intervalBytes.getAsLong() && !saving) {
             saving = true;
             machine.takeSnapshot();
         }

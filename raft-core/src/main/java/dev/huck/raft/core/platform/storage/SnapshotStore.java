@@ -221,6 +221,12 @@ public final class SnapshotStore implements AutoCloseable {
         return all.isEmpty() ? null : all.get(0);
     }
 
+    /** Returns the size of the newest snapshot, or 0 if there is none. Thread-safe. */
+    public long newestBytes() {
+        SnapshotInfo newest = newest();
+        return newest == null ? 0 : newest.length();
+    }
+
     /**
      * Returns all snapshots.
      *

@@ -123,13 +123,13 @@ final class RaftGroupComponents {
         this.settings = new LocalClusterSettings(options);
         this.observer = new EventLoopObserver(environment, options, known.storeId(), peers, metrics);
         this.machine = machines.open(new RaftReplicator(this, loop), cluster, peers);
-        this.limits =
-                environment.limits().with(host.budget().limit(), options.snapshotEveryBytes(), options.logTailBytes());
+        long snapshotInterval = options.snapshotIntervalBytes(snapshots.newestBytes());
+        this.limits = environment.limits().with(host.budget().limit(), snapshotInterval, options.logTailBytes());
         this.inboundLimiter =
                 new InboundMessageLimiter(limits.windowMemory(), host.budget().limit());
         this.snapshotCoordinator = new SnapshotCoordinator(
                 environment,
-                options.snapshotBytesPerSecond(),
+                options,
                 snapshots,
                 host.files(),
                 limits.chunkBytes(),

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
@@ -38,17 +39,23 @@ final class SnapshotCoordinator {
     /** Limits the rate at which snapshots are sent. Used only on the file thread. */
     private final ByteRateLimiter throttle;
 
+    private final Options options;
+
     private boolean capturing;
+    private long intervalBytes;
 
     SnapshotCoordinator(
             NodeEnvironment environment,
-            long bytesPerSecond,
+            Options options,
             SnapshotStore files,
             EventThread fileThread,
             int chunkBytes,
             ReplicatedMachine machine,
             Consumer<RaftEvent> events,
             Consumer<Runnable> loop) {
+        long bytesPerSecond = options.snapshotBytesPerSecond();
+        this.options = options;
+        this.intervalBytes = options.snapshotIntervalBytes(files.newestBytes());
         this.environment = environment;
         this.throttle = new ByteRateLimiter(bytesPerSecond);
         this.files = files;
@@ -61,6 +68,15 @@ final class SnapshotCoordinator {
         this.machine = machine;
         this.events = events;
         this.loop = loop;
+    }
+
+    /** Tells the consensus core if the newest snapshot calls for another interval. Called only on the event-loop thread. */
+    private void updateInterval() {
+        long bytes = options.snapshotIntervalBytes(files.newestBytes());
+        if (bytes != intervalBytes) {
+            intervalBytes = bytes;
+            events.accept(new RaftEvent.SnapshotIntervalChanged(bytes));
+        }
     }
 
     /** Starts a snapshot unless one is being taken. Called only on the event-loop thread. */
@@ -87,6 +103,7 @@ final class SnapshotCoordinator {
     /** Completes the pending snapshot requests. Called only on the event-loop thread. */
     void saved(LogPosition position) {
         capturing = false;
+        updateInterval();
         pendingRequests.forEach(future -> future.complete(position.index()));
         pendingRequests.clear();
     }
@@ -154,6 +171,9 @@ final class SnapshotCoordinator {
                     received.next(),
                     published == null ? null : published.configuration(),
                     published == null ? 0 : published.stamp()));
+            if (published != null && options.snapshotIntervalBytes(published.length()) > options.snapshotEveryBytes()) {
+                loop.accept(this::updateInterval);
+            }
         } catch (IOException e) {
             // No chunk was acknowledged, and the previous state is intact. The leader restarts the transfer; the disk
             // may have space by then.

@@ -40,7 +40,7 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
 
     void serve(ReplicatedMachine replicated) {
         machine = replicated;
-        snapshots = new SnapshotScheduler(Long.MAX_VALUE, replicated);
+        snapshots = new SnapshotScheduler(() -> Long.MAX_VALUE, replicated);
         replicated.start(0);
     }
 
