@@ -61,6 +61,9 @@ public interface NodeEnvironment extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Warns once if the garbage collector's pauses come near the election timeout. One thread calls it regularly. */
+    default void checkGcPauses() {}
+
     /**
      * Creates an event thread.
      *

@@ -89,6 +89,7 @@ public final class DiskSpaceMonitor {
         } catch (IOException e) {
             LOG.warn("can't determine how much disk space this node uses: {}", e.toString());
         }
+        environment.checkGcPauses(); // Sharing this timer saves an idle node a wakeup.
         files.schedule(CHECK_INTERVAL_NANOS, () -> check(meter));
     }
 

@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileVisitResult;
@@ -53,6 +54,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final InstantSource clock;
     private final Consumer<Throwable> failed;
     private final FileSystemDisk disk;
+    private final GcPauseMonitor gcPauses;
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     private final List<TaskQueueThread> threads = new ArrayList<>();
     private boolean forgetsLog;
@@ -69,6 +71,8 @@ public final class ProductionEnvironment implements NodeEnvironment {
         this.options = options;
         this.clock = options.clock();
         this.failed = failed;
+        this.gcPauses = new GcPauseMonitor(
+                ManagementFactory::getGarbageCollectorMXBeans, options.electionTimeoutMin(), LOG::warn);
         this.disk = new FileSystemDisk(options.directory());
     }
 
@@ -102,6 +106,11 @@ public final class ProductionEnvironment implements NodeEnvironment {
     @Override
     public Optional<HeapMeter> heap() {
         return Optional.of(new JvmHeapMeter());
+    }
+
+    @Override
+    public void checkGcPauses() {
+        gcPauses.check();
     }
 
     @Override
