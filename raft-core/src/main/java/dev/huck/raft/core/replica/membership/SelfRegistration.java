@@ -67,6 +67,7 @@ public final class SelfRegistration {
     /** Whether any configuration has listed this node since it started. */
     private boolean wasInConfiguration;
 
+    private long joinTimeoutNanos;
     private long joinDeadline;
     private long retry = MIN_RETRY_NANOS;
     private boolean announcing;
@@ -113,13 +114,13 @@ public final class SelfRegistration {
             joining = contacts(options, options.join());
             readmit = options.readmit();
             // Nodes that bootstrap a cluster together can't know when the others will start, so they have no timeout.
-            long timeoutNanos =
+            joinTimeoutNanos =
                     options.expect() > 0 ? NO_TIMEOUT : options.joinTimeout().toNanos();
-            joinDeadline = environment.nanoTime() + timeoutNanos;
+            joinDeadline = environment.nanoTime() + joinTimeoutNanos;
             LOG.info(
                     "joining the cluster at {}{}",
                     joining,
-                    timeoutNanos == NO_TIMEOUT
+                    joinTimeoutNanos == NO_TIMEOUT
                             ? ""
                             : ", for at most " + options.joinTimeout().toMillis() + " ms");
             askToJoin();
@@ -165,7 +166,10 @@ public final class SelfRegistration {
             joining = null; // An operator has removed this node since the last check.
             return;
         }
-        if (!isInConfiguration && environment.nanoTime() - joinDeadline > 0) {
+        if (!isInConfiguration && seen.leader() != 0) {
+            // A leader sends only to members. The entry that lists this node follows a snapshot of any size.
+            joinDeadline = environment.nanoTime() + joinTimeoutNanos;
+        } else if (!isInConfiguration && environment.nanoTime() - joinDeadline > 0) {
             joining = null;
             failed.accept(new HuckException.StartFailed(
                     "ERR could not join the cluster at " + contacts + ": "

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +113,17 @@ class SelfRegistrationTest {
         commit = 5;
         askedWithin(3 * SECOND);
         assertEquals(List.of(), askedWithin(10 * SECOND));
+    }
+
+    @Test
+    void joinTimeoutRunsOnlyWhileNoLeaderSendsData() {
+        registration.start(Options.builder().join("host:1").build());
+        askedWithin(100 * SECOND);
+        leader = 0;
+        askedWithin(25 * SECOND);
+        assertNull(ended);
+        askedWithin(10 * SECOND);
+        assertEquals(TimeoutException.class, ended.getCause().getClass());
     }
 
     @Test
