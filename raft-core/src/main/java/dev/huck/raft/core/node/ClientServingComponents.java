@@ -14,6 +14,7 @@ import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
@@ -54,8 +55,21 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         this.snapshots = snapshots;
     }
 
+    private void addProgressGauges(String prefix, Supplier<@Nullable Progress> current) {
+        host.metrics().addGauge(prefix + "_done_bytes", () -> {
+            Progress progress = current.get();
+            return progress == null ? 0 : progress.done();
+        });
+        host.metrics().addGauge(prefix + "_size_bytes", () -> {
+            Progress progress = current.get();
+            return progress == null ? 0 : progress.total();
+        });
+    }
+
     @Override
     public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel mail) {
+        addProgressGauges("snapshot_loading", snapshots::loading);
+        addProgressGauges("snapshot_receiving", snapshots::receiving);
         NodeEnvironment environment = host.environment();
         ClientCounters counters = new ClientCounters(environment.nanoTime(), host.transport()::statistics);
         BuiltInCommands commands = new BuiltInCommands(

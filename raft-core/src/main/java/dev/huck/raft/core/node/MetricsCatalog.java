@@ -132,6 +132,22 @@ public final class MetricsCatalog {
                     "snapshots_installed"),
             counter("snapshot_sent_bytes", "Bytes of snapshots sent to other nodes.", "snapshot_bytes_sent"),
             counter("snapshot_received_bytes", "Bytes of snapshots received.", "snapshot_bytes_received"),
+            gauge(
+                    "snapshot_receiving_size_bytes",
+                    "The size of the snapshot that this node is receiving; 0 for none.",
+                    now -> now.count("snapshot_receiving_size_bytes")),
+            gauge(
+                    "snapshot_receiving_done_bytes",
+                    "The bytes that have arrived of the snapshot that this node is receiving.",
+                    now -> now.count("snapshot_receiving_done_bytes")),
+            gauge(
+                    "snapshot_loading_size_bytes",
+                    "The size of the snapshot that this node is loading; 0 for none.",
+                    now -> now.count("snapshot_loading_size_bytes")),
+            gauge(
+                    "snapshot_loading_done_bytes",
+                    "The bytes that have been read of the snapshot that this node is loading.",
+                    now -> now.count("snapshot_loading_done_bytes")),
             gauge("disk_used_bytes", "The size of the node's directory.", now -> now.count("disk_used_bytes")),
             gauge(
                     "disk_free_bytes",

@@ -69,7 +69,8 @@ public final class RaftNode extends AbstractNode {
                 before = null;
                 NodeStartup.deleteSnapshots(environment.disk());
             }
-            SnapshotStore snapshots = SnapshotStore.open(environment.disk(), options.snapshotsKept());
+            SnapshotStore snapshots =
+                    SnapshotStore.open(environment.disk(), options.snapshotsKept(), environment::nanoTime);
             NodeRecord record =
                     NodeStartup.loadOrCreateIdentity(environment, options, opened.file, before, opened.log, address);
             record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());

@@ -94,6 +94,13 @@ final class ClusterStatusResource implements Resource {
         json.writeBooleanField(
                 "changing",
                 status.configuration().joint() || status.configuration().planned());
+        if (status.members().isEmpty()) {
+            // A joining node learns the members from the snapshot, so no member's report shows the transfer.
+            Map<String, Long> metrics = request.node().metrics();
+            for (String name : List.of("snapshot_receiving_done_bytes", "snapshot_receiving_size_bytes")) {
+                json.writeNumberField(name, metrics.getOrDefault(name, 0L));
+            }
+        }
         json.writeArrayFieldStart("members");
         for (MemberInfo member : status.members()) {
             writeMember(json, member, status);

@@ -1,6 +1,6 @@
 // Shows a row for each member, with its log as a bar. All bars have the same scale, so a lagging member's bar is shorter.
 
-import { byId, count, duration, element, plural, setText } from './words.js';
+import { byId, count, duration, element, plural, setText, snapshotProgress } from './words.js';
 
 /** The fraction of the bar that shows the older entries. The rest magnifies the latest entries, after a gap drawn by CSS. */
 const FOLD = 0.2;
@@ -66,6 +66,8 @@ function roleOf(member, cluster) {
   if (member.isSilent) return ['silent', 'is not responding'];
   if (member === cluster.leaderMember) return ['leader', 'leader'];
   if (member.stopping) return ['silent', 'shutting down'];
+  const progress = snapshotProgress(member);
+  if (progress) return ['candidate', progress];
   if (member.recovering) return ['candidate', 'recovering lost entries'];
   if (member.role === 'candidate') return ['candidate', 'candidate'];
   const voting = {

@@ -1,6 +1,6 @@
 // Shows the headline with the cluster's state, and its throughput and latency.
 
-import { byId, count, duration, element, plural, setText } from './words.js';
+import { byId, count, duration, element, plural, setText, snapshotProgress } from './words.js';
 
 const UNRESPONSIVE_AFTER_MILLIS = 1500;
 const SAMPLE_WINDOW_MILLIS = 5000;
@@ -31,6 +31,7 @@ function headline(cluster, name) {
   const { members, present, voters, candidates, leaderMember, term } = cluster;
   const silent = members.filter((member) => member.isSilent).map((member) => name(member.address));
   const inTerm = `Term ${count(term)}`;
+  if (snapshotProgress(cluster)) return ['This node is joining a cluster', `It is ${snapshotProgress(cluster)}.`];
   if (!members.length) return ['This node belongs to no cluster yet', 'Add this node on the status page of a cluster’s leader.'];
   const absent = silent.length
     ? `${silent.join(' and ')} ${silent.length === 1 ? 'is' : 'are'} not responding`

@@ -50,3 +50,13 @@ export function element(tag, type = '', text = '') {
 export function setText(where, text) {
   if (where.textContent !== text) where.textContent = text;
 }
+
+/** Describes the snapshot that a node is loading or receiving; returns an empty string if there is none. */
+export function snapshotProgress(report) {
+  for (const task of ['loading', 'receiving']) {
+    const size = report[`snapshot_${task}_size_bytes`];
+    const done = report[`snapshot_${task}_done_bytes`] ?? 0;
+    if (size) return `${task} a snapshot: ${Math.floor((100 * done) / size)}% of ${count(Math.ceil(size / 2 ** 20))} MiB`;
+  }
+  return '';
+}

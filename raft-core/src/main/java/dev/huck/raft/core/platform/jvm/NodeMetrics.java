@@ -4,15 +4,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
- * A node's metrics: named counters, which only go up, and latency histograms. Thread-safe and lock-free, but only one
- * thread adds to each {@link LatencyHistogram}.
+ * A node's metrics: named counters, which only go up, gauges, and latency histograms. Thread-safe and lock-free, but
+ * only one thread adds to each {@link LatencyHistogram}.
  */
 public final class NodeMetrics {
     private static final long MILLISECOND = 1_000_000;
 
     private final ConcurrentHashMap<String, LongAdder> counters = new ConcurrentHashMap<>();
+    private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final LatencyHistogram syncs = new LatencyHistogram(MILLISECOND, 14);
     private final LatencyHistogram commits = new LatencyHistogram(MILLISECOND, 14);
     private final Map<Long, LatencyHistogram> roundTrips = new ConcurrentHashMap<>();
@@ -30,6 +32,18 @@ public final class NodeMetrics {
     public long get(String name) {
         LongAdder counter = counters.get(name);
         return counter == null ? 0 : counter.sum();
+    }
+
+    /** Registers a gauge, whose supplier any thread may call. */
+    public void addGauge(String name, LongSupplier value) {
+        gauges.put(name, value);
+    }
+
+    /** Returns all gauges, sorted by name. */
+    public Map<String, Long> gauges() {
+        Map<String, Long> all = new TreeMap<>();
+        gauges.forEach((name, value) -> all.put(name, value.getAsLong()));
+        return all;
     }
 
     /** Returns all counters, sorted by name. */

@@ -3,13 +3,21 @@ package dev.huck.raft.core.platform.storage;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
-/** A snapshot that is being received from a leader. */
+/**
+ * A snapshot that is being received from a leader. It is verified and synced in parts: doing that at the end would
+ * delay the log's syncs on the same disk, and the leader would take the silence for a failed transfer.
+ */
 final class IncomingSnapshot {
+    static final int PART_BYTES = 8 << 20;
+
     private final LogPosition position;
     private final long total;
     private final Disk.File file;
+    private @Nullable SnapshotInputStream verifier;
     private long next;
+    private long synced;
     private boolean closed;
 
     private IncomingSnapshot(LogPosition position, long total, Disk.File file) {
@@ -62,14 +70,35 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Verifies and syncs the whole file.
+     * Verifies and syncs the bytes received so far, if they have grown by a part.
+     *
+     * @param name of the file, for error messages
+     * @throws CorruptSnapshotException if they are damaged
+     */
+    void syncPart(String name) throws IOException {
+        if (next - synced >= PART_BYTES) {
+            verifier(name).verifyBefore(file, next);
+            file.force();
+            synced = next;
+        }
+    }
+
+    private SnapshotInputStream verifier(String name) throws IOException {
+        if (verifier == null) {
+            verifier = new SnapshotInputStream(file, name, total);
+        }
+        return verifier;
+    }
+
+    /**
+     * Verifies and syncs the rest of the file.
      *
      * @param name of the file, for error messages
      * @return its header
      * @throws CorruptSnapshotException if it is damaged or not the announced snapshot
      */
     SnapshotHeader finish(String name) throws IOException {
-        SnapshotInputStream in = new SnapshotInputStream(file, name);
+        SnapshotInputStream in = verifier(name);
         in.verifyRest();
         SnapshotHeader header = in.header();
         if (!header.position().equals(position)) {

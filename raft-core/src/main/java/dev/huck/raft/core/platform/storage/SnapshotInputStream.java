@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * verified.
  */
 final class SnapshotInputStream extends InputStream {
-    private final Disk.File file;
     private final String name;
     private final long length;
     private final SnapshotHeader header;
     private final CRC32C checksum = new CRC32C();
     private final byte[] block =
             new byte[SnapshotOutputStream.LENGTH + SnapshotOutputStream.BLOCK + SnapshotOutputStream.CHECKSUM];
+    private Disk.File file;
+    private LongConsumer progress = offset -> {};
     private long position;
     private int next;
     private int end;
@@ -84,6 +86,31 @@ final class SnapshotInputStream extends InputStream {
         }
     }
 
+    /**
+     * Verifies the next blocks that certainly end before an offset, so the file may still be incomplete beyond it. At
+     * the snapshot's length or beyond, verifies the rest.
+     *
+     * @param open the file, which may have been opened again since the last call
+     * @return whether the whole snapshot is verified
+     */
+    boolean verifyBefore(Disk.File open, long offset) throws IOException {
+        file = open;
+        while ((offset >= length || position + block.length <= offset) && hasByte()) {
+            next = end;
+        }
+        return finished;
+    }
+
+    /** Returns the offset up to which the file is verified. */
+    long verifiedBytes() {
+        return position;
+    }
+
+    /** Sets the listener that receives the file offset after each block. */
+    void onProgress(LongConsumer listener) {
+        progress = listener;
+    }
+
     /** Rethrows the exception for damage that was found earlier, in case the reading code swallowed it. */
     void throwDamage() throws CorruptSnapshotException {
         if (damage != null) {
@@ -127,6 +154,7 @@ final class SnapshotInputStream extends InputStream {
         }
         next = SnapshotOutputStream.LENGTH;
         end = covered;
+        progress.accept(position);
     }
 
     private CorruptSnapshotException damaged(String wrong) {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,7 +13,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * too. Until then the previous snapshots stay, so a crash at any point leaves a state to start from. A snapshot found
  * at startup counts once its name has been written and synced again.
  *
- * <p><b>Threading.</b> {@link #save} may be called by one thread at a time, and so may {@link #receive}; the two
- * threads may differ. The other methods are thread-safe.
+ * <p><b>Threading.</b> {@link #save} may be called by one thread at a time, and so may {@link #receive} and
+ * {@link #restore}; the threads may differ. The other methods are thread-safe.
  *
  * <p><b>On failure.</b> A file that can't be written or synced is deleted, and another snapshot may be tried. After
  * syncing a file name has failed, no later sync is trusted: every later save and receive is refused, and so is a start.
@@ -48,11 +55,23 @@ public final class SnapshotStore implements AutoCloseable {
     private static final Comparator<SnapshotInfo> NEWEST_FIRST =
             Comparator.comparing(SnapshotInfo::name).reversed();
 
+    /** How much more of a snapshot is verified with each chunk that is read for a peer. */
+    private static final int VERIFIED_BYTES_PER_CHUNK = 8 << 20;
+    /** A transfer without a chunk for this long is no longer reported, because no message announces its end. */
+    private static final long IDLE_TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Disk disk;
+    private final LongSupplier nanoTime;
+    private final ProgressTracker loading;
+    private final ProgressTracker receiving;
     private final int retainCount;
     private volatile List<SnapshotInfo> published = List.of();
     /** The snapshots from which chunks were read for sending since the newest snapshot was published. */
     private final Set<LogPosition> sending = new HashSet<>();
+    /** The unfinished verifications of snapshots that are being sent. */
+    private final Map<SnapshotInfo, SnapshotInputStream> verifiers = new ConcurrentHashMap<>();
+    /** Snapshots that are no longer published, and whose files are not deleted yet. */
+    private final Queue<SnapshotInfo> obsolete = new ConcurrentLinkedQueue<>();
 
     private @Nullable IncomingSnapshot incoming;
     private volatile @Nullable IOException failure;
@@ -100,14 +119,17 @@ public final class SnapshotStore implements AutoCloseable {
      */
     public record ChunkReceipt(long next, @Nullable SnapshotInfo published) {}
 
-    private SnapshotStore(Disk disk, int retainCount) {
+    private SnapshotStore(Disk disk, int retainCount, LongSupplier nanoTime) {
         this.disk = disk;
+        this.nanoTime = nanoTime;
+        this.loading = new ProgressTracker("loading a snapshot", "bytes", nanoTime, LOG::info);
+        this.receiving = new ProgressTracker("receiving a snapshot", "bytes", nanoTime, LOG::info);
         this.retainCount = retainCount;
     }
 
     /**
      * Finds existing snapshots, and deletes files that a crash left unfinished. Checks the header of each file, but not
-     * its content: {@link #restore} does that, and so does reading the first chunk to send.
+     * its content: {@link #restore} does that, and so does reading chunks to send.
      *
      * @param disk the node's directory
      * @param retainCount how many to keep; at least 1
@@ -115,10 +137,23 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
      */
     public static SnapshotStore open(Disk disk, int retainCount) throws IOException {
+        return open(disk, retainCount, System::nanoTime);
+    }
+
+    /**
+     * Like {@link #open(Disk, int)}, with the clock that measures the progress of loading and receiving.
+     *
+     * @param disk the node's directory
+     * @param retainCount how many to keep; at least 1
+     * @param nanoTime the monotonic clock
+     * @return the snapshots
+     * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
+     */
+    public static SnapshotStore open(Disk disk, int retainCount, LongSupplier nanoTime) throws IOException {
         if (retainCount < 1) {
             throw new IllegalArgumentException("at least one snapshot must be kept, not " + retainCount);
         }
-        SnapshotStore files = new SnapshotStore(disk, retainCount);
+        SnapshotStore files = new SnapshotStore(disk, retainCount, nanoTime);
         files.find();
         return files;
     }
@@ -227,6 +262,17 @@ public final class SnapshotStore implements AutoCloseable {
         return newest == null ? 0 : newest.length();
     }
 
+    /** Returns the progress of {@link #restore} in bytes; null unless a snapshot is being restored. */
+    public @Nullable Progress loading() {
+        return loading.current();
+    }
+
+    /** Returns the progress of {@link #receive} in bytes; null unless a snapshot is being received. */
+    public @Nullable Progress receiving() {
+        Progress progress = receiving.current();
+        return progress != null && nanoTime.getAsLong() - progress.advancedAt() < IDLE_TRANSFER_NANOS ? progress : null;
+    }
+
     /**
      * Returns all snapshots.
      *
@@ -267,6 +313,7 @@ public final class SnapshotStore implements AutoCloseable {
             if (!done) {
                 deleteQuietly(SAVED);
             }
+            deleteObsolete();
         }
     }
 
@@ -292,8 +339,14 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws IOException if the state rejected the data, the file is gone, or reading failed
      */
     public void restore(SnapshotInfo info, SnapshotRestorer target) throws IOException {
+        loading.begin(info.length());
         try (Disk.File file = openPublished(info)) {
-            restore(checked(file, info), target);
+            SnapshotInputStream in = checked(file, info);
+            in.onProgress(loading::advanceTo);
+            restore(in, target);
+            loading.finish();
+        } finally {
+            loading.abandon();
         }
     }
 
@@ -318,8 +371,8 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     /**
-     * Reads a snapshot chunk to send to a peer. The whole file is verified before the first chunk, as the receiver
-     * would reject a damaged file only at the end.
+     * Reads a snapshot chunk to send to a peer. The file is verified ahead of the chunks, a part with each chunk: only
+     * the sender can replace a damaged file, and verifying a large file at once would look like a stalled transfer.
      *
      * @param wanted the snapshot; if it no longer exists, the newest is read from its beginning
      * @param offset where the chunk begins; if outside the file, its beginning
@@ -329,6 +382,11 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws IOException if reading failed
      */
     public @Nullable SnapshotChunk read(LogPosition wanted, long offset, int maxBytes) throws IOException {
+        return read(wanted, offset, maxBytes, Math.max(VERIFIED_BYTES_PER_CHUNK, 2L * maxBytes));
+    }
+
+    private @Nullable SnapshotChunk read(LogPosition wanted, long offset, int maxBytes, long bytesToVerify)
+            throws IOException {
         SnapshotInfo info;
         long from;
         synchronized (this) {
@@ -343,6 +401,7 @@ public final class SnapshotStore implements AutoCloseable {
             sending.add(info.position());
         }
         try (Disk.File file = openPublished(info)) {
+            verifyMore(file, info, from == 0, bytesToVerify);
             return read(file, info, from, maxBytes);
         } catch (CorruptSnapshotException e) {
             discardBad(info);
@@ -363,17 +422,29 @@ public final class SnapshotStore implements AutoCloseable {
         if (length == 0) {
             return new byte[0];
         }
-        SnapshotChunk chunk = read(info.position(), from, length);
+        SnapshotChunk chunk = read(info.position(), from, length, from == 0 ? info.length() : 0);
         if (chunk == null || !chunk.info().equals(info)) {
             throw new IOException("this snapshot was replaced by newer ones");
         }
         return chunk.bytes();
     }
 
-    private static SnapshotChunk read(Disk.File file, SnapshotInfo info, long from, int maxBytes) throws IOException {
-        if (from == 0) {
+    /** Continues the verification of a snapshot. A first chunk starts a verification, unless one is unfinished. */
+    private void verifyMore(Disk.File file, SnapshotInfo info, boolean isFirstChunk, long bytes) throws IOException {
+        if (isFirstChunk && bytes >= info.length()) {
             checked(file, info).verifyRest();
+            return;
         }
+        SnapshotInputStream verifier = verifiers.remove(info); // No other thread can use it meanwhile.
+        if (verifier == null && isFirstChunk) {
+            verifier = checked(file, info);
+        }
+        if (verifier != null && !verifier.verifyBefore(file, verifier.verifiedBytes() + bytes)) {
+            verifiers.put(info, verifier);
+        }
+    }
+
+    private static SnapshotChunk read(Disk.File file, SnapshotInfo info, long from, int maxBytes) throws IOException {
         byte[] bytes = new byte[(int) Math.min(maxBytes, info.length() - from)];
         if (!FileReads.tryReadFully(file, from, bytes, 0, bytes.length)) {
             throw new CorruptSnapshotException(info.name(), "it has shrunk below " + info.length());
@@ -382,8 +453,8 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     /**
-     * Receives a chunk of a snapshot from a leader, in order only. After the last chunk, the whole file is verified,
-     * synced and published. If it is damaged, it is deleted and requested again from the beginning.
+     * Receives a chunk of a snapshot from a leader, in order only. The file is verified and synced in parts, and
+     * published after the last chunk. If it is damaged, it is deleted and requested again from the beginning.
      *
      * @param position the last entry that it covers
      * @param total its length in bytes
@@ -406,6 +477,7 @@ public final class SnapshotStore implements AutoCloseable {
             dropIncoming();
             current = IncomingSnapshot.begin(position, total, disk.open(RECEIVED));
             incoming = current;
+            receiving.begin(total);
         }
         if (offset != current.next()) {
             return new ChunkReceipt(current.next(), null);
@@ -415,30 +487,37 @@ public final class SnapshotStore implements AutoCloseable {
             if (!current.append(bytes)) {
                 return new ChunkReceipt(0, null);
             }
-            wantsMore = !current.isComplete();
-            return wantsMore ? new ChunkReceipt(current.next(), null) : finish(current);
+            receiving.advanceTo(current.next());
+            if (current.isComplete()) {
+                return finish(current);
+            }
+            current.syncPart(RECEIVED);
+            wantsMore = true;
+            return new ChunkReceipt(current.next(), null);
+        } catch (CorruptSnapshotException e) {
+            LOG.warn("a received snapshot is damaged and requested again: {}", e.getMessage());
+            return new ChunkReceipt(0, null);
         } finally {
             if (!wantsMore) {
                 dropIncoming();
+                deleteObsolete();
             }
         }
     }
 
     private ChunkReceipt finish(IncomingSnapshot complete) throws IOException {
-        try {
-            SnapshotHeader header = complete.finish(RECEIVED);
-            complete.close();
-            return new ChunkReceipt(complete.next(), publish(RECEIVED, header, complete.next()));
-        } catch (CorruptSnapshotException e) {
-            LOG.warn("a received snapshot is damaged and requested again: {}", e.getMessage());
-            return new ChunkReceipt(0, null);
-        }
+        SnapshotHeader header = complete.finish(RECEIVED);
+        complete.close();
+        SnapshotInfo info = publish(RECEIVED, header, complete.next());
+        receiving.finish();
+        return new ChunkReceipt(complete.next(), info);
     }
 
     /** Deletes the snapshot that is being received, unless it has been published. */
     private void dropIncoming() throws IOException {
         IncomingSnapshot dropped = incoming;
         incoming = null;
+        receiving.abandon();
         if (dropped != null) {
             dropped.close();
             deleteQuietly(RECEIVED);
@@ -482,7 +561,15 @@ public final class SnapshotStore implements AutoCloseable {
         sending.clear();
         published = List.copyOf(keep);
         all.removeAll(keep);
-        all.forEach(old -> deleteQuietly(old.name()));
+        obsolete.addAll(all);
+        verifiers.keySet().retainAll(keep);
+    }
+
+    /** Deletes without holding the lock, because deleting a large file may take seconds and would stall a transfer. */
+    private void deleteObsolete() {
+        for (SnapshotInfo old = obsolete.poll(); old != null; old = obsolete.poll()) {
+            deleteQuietly(old.name());
+        }
     }
 
     /**
@@ -495,6 +582,7 @@ public final class SnapshotStore implements AutoCloseable {
         if (published.contains(info)) {
             List<SnapshotInfo> rest = new ArrayList<>(published);
             rest.remove(info);
+            verifiers.remove(info);
             published = List.copyOf(rest);
             setAside(info.name());
         }

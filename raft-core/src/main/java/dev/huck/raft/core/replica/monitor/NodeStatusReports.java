@@ -101,6 +101,7 @@ public final class NodeStatusReports {
     /** Returns all counters, and the gauges that every engine has. */
     public static Map<String, Long> metrics(NodeStatus status, ProcessResources host) {
         Map<String, Long> all = host.metrics().all();
+        all.putAll(host.metrics().gauges());
         all.put("term", status.term());
         all.put("last_index", status.lastIndex());
         all.put("commit_index", status.commitIndex());
@@ -130,7 +131,8 @@ public final class NodeStatusReports {
      * count, so that two reports give the mean over the interval between them.
      */
     public static Map<String, Long> memberMetrics(Raft raft, long applied, NodeMetrics metrics) {
-        Map<String, Long> figures = new TreeMap<>();
+        Map<String, Long> figures = metrics.gauges();
+        figures.values().removeIf(value -> value == 0);
         figures.put("term", raft.term());
         figures.put("leader", raft.leader());
         figures.put("vote", raft.vote());

@@ -25,6 +25,7 @@ import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.platform.storage.ProgressTracker;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
@@ -69,6 +70,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine thread, which applies committed entries and answers clients in the order of each connection.
@@ -78,6 +81,7 @@ import org.jspecify.annotations.Nullable;
  * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write.
  */
 public final class StateMachineRunner implements ReplicatedMachine {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final int MAX_TASKS_PER_BATCH = 4096;
 
     private final EventThread thread;
@@ -87,6 +91,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final DeliveryAckSender deliveryAcks;
     private final ReplicationRequestDispatcher dispatcher;
     private final SnapshotTaker snapshots;
+    private final SnapshotStore snapshotStore;
     private final DivergenceDetector divergenceDetector;
     /**
      * Snapshots are written on their own thread, not on the thread for other files, because saving a large state takes
@@ -108,6 +113,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private long startupLastIndex = Long.MAX_VALUE;
     /** Whether all entries that were in the log at startup are applied. */
     private boolean hasReplayedLog;
+    /** The applied index at startup, after which the replay of the log begins. */
+    private long replayStartIndex;
+
+    private final ProgressTracker replayProgress;
 
     private final ReplicatedTimeTickScheduler tickScheduler;
     private final StateMachineRebuilder rebuilder;
@@ -171,6 +180,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.thread = env.newThread("machine");
         this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
         this.environment = env;
+        this.replayProgress = new ProgressTracker("replaying the log", "entries", env::nanoTime, LOG::info);
         this.options = options;
         this.state = state;
         this.clients = clients;
@@ -179,6 +189,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.users = shared.users();
         this.authenticator = shared.authenticator();
         this.pubSub = shared.pubSub();
+        this.snapshotStore = files;
         this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator, env::nanoTime);
         WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
@@ -311,6 +322,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             pubSub.subscriptions().applied(logged);
             subscriberReporter.start(logged > 0);
             startupLastIndex = logged;
+            replayStartIndex = state.index();
             failedSteps.start(logged);
             checkLogReplayed();
         });
@@ -319,10 +331,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void onDigestMessage(DigestMessage message, String sender) {
+        long receivedAt = environment.wallNanos();
         inbox.post(() -> message.handle(new DigestMessage.Handler() {
             @Override
             public void on(DigestMessage.DigestReport report) {
-                divergenceDetector.onReport(report);
+                divergenceDetector.onReport(report, receivedAt);
             }
 
             @Override
@@ -389,6 +402,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Whether a snapshot is being written. Thread-safe. */
     public boolean isWritingSnapshot() {
         return snapshots.isWriting();
+    }
+
+    /** Whether the state machine is being restored from a snapshot. Thread-safe. */
+    public boolean isLoadingSnapshot() {
+        return snapshotStore.loading() != null;
     }
 
     /** Returns how long the last snapshot took to write; -1 before the first. Thread-safe. */
@@ -613,7 +631,14 @@ public final class StateMachineRunner implements ReplicatedMachine {
         if (state.index() >= startupLastIndex) {
             startupLastIndex = Long.MAX_VALUE;
             hasReplayedLog = true;
+            replayProgress.finish();
             authenticator.markCaughtUp();
+        } else if (startupLastIndex != Long.MAX_VALUE && state.index() > replayStartIndex) {
+            // The replay begins with its first entry, because the node may wait long for a leader before that.
+            if (replayProgress.current() == null) {
+                replayProgress.begin(startupLastIndex - replayStartIndex);
+            }
+            replayProgress.advanceTo(state.index() - replayStartIndex);
         }
         if (hasReplayedLog && !state.configuration().members().isEmpty()) {
             versionInUse = Math.max(versionInUse, state.configuration().machine()); // The version is never lowered.

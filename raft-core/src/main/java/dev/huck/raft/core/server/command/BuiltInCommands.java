@@ -123,14 +123,13 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         SnapshotCommands saving = new SnapshotCommands(
                 cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
         ConfigCommands config = new ConfigCommands(options, transportSettings, counters, clients);
-        InfoCommand info =
-                new InfoCommand(env, options, cluster, topology, counters, saving, host.budget(), config::maxClients);
+        InfoCommand info = new InfoCommand(
+                env, options, cluster, topology, counters, saving, snapshots, host.budget(), config::maxClients);
         table.add(
                 CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .categories("@dangerous")
                         .help("Returns information and statistics about the node.", "[section ...]"),
-                (client, command) ->
-                        client.answerOnMachineThread(reply -> reply.verbatim(info.text(command, client)), command));
+                info::answer);
         config.declare(table);
         new DiagnosticCommands(counters.slowLog, host.budget()).declare(table);
         table.group("server");

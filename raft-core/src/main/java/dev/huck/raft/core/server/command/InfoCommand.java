@@ -12,6 +12,8 @@ import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
+import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,7 @@ final class InfoCommand {
     private final RedisTopology topology;
     private final ClientCounters counters;
     private final SnapshotCommands snapshots;
+    private final SnapshotStore snapshotStore;
     private final ClientMemoryBudget budget;
     private final Supplier<String> maxClients;
     private final long started;
@@ -55,6 +59,7 @@ final class InfoCommand {
             RedisTopology topology,
             ClientCounters counters,
             SnapshotCommands snapshots,
+            SnapshotStore snapshotStore,
             ClientMemoryBudget budget,
             Supplier<String> maxClients) {
         this.env = env;
@@ -63,13 +68,23 @@ final class InfoCommand {
         this.topology = topology;
         this.counters = counters;
         this.snapshots = snapshots;
+        this.snapshotStore = snapshotStore;
         this.budget = budget;
         this.maxClients = maxClients;
         this.started = env.nanoTime();
     }
 
-    /** Returns the requested sections. Called only on the state machine thread. */
-    String text(Command command, ClientHandler client) {
+    /** Answers on the state machine thread, or on the connection's thread while a snapshot is being loaded. */
+    void answer(ClientHandler client, Command command) {
+        Progress loading = snapshotStore.loading();
+        if (loading == null || client.isBusy()) {
+            client.answerOnMachineThread(reply -> reply.verbatim(text(command, client, null)), command);
+        } else {
+            client.answer(reply -> reply.verbatim(text(command, client, loading)), command);
+        }
+    }
+
+    private String text(Command command, ClientHandler client, @Nullable Progress loading) {
         Set<String> wanted = new HashSet<>();
         for (int i = 0; i < command.count(); i++) {
             wanted.add(command.string(i).toLowerCase(Locale.ROOT));
@@ -78,7 +93,9 @@ final class InfoCommand {
         boolean isDefault = wanted.isEmpty() || wanted.contains("default");
         StringBuilder text = new StringBuilder();
         boolean wantsCommands = all || wanted.contains("commandstats") || wanted.contains("latencystats");
-        sections(client, wantsCommands).forEach((title, lines) -> {
+        Map<String, Map<String, String>> sections =
+                loading == null ? sections(client, wantsCommands) : sectionsWhileLoading(client, loading);
+        sections.forEach((title, lines) -> {
             if (all || (isDefault && !ON_REQUEST.contains(title)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
                 lines.forEach((name, value) ->
@@ -88,6 +105,37 @@ final class InfoCommand {
         return text.toString();
     }
 
+    /** Returns the sections that need nothing from the state machine thread. */
+    private Map<String, Map<String, String>> sectionsWhileLoading(ClientHandler client, Progress loading) {
+        NodeStatus status = cluster.status();
+        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+        sections.put("Server", lines(line -> server(status, client, line)));
+        sections.put("Memory", lines(this::memory));
+        sections.put("Persistence", lines(line -> {
+            long elapsedNanos = env.nanoTime() - loading.startedAt();
+            line.accept("loading", 1);
+            line.accept("loading_start_time", (env.wallNanos() - elapsedNanos) / 1_000_000_000L);
+            line.accept("loading_total_bytes", loading.total());
+            line.accept("loading_loaded_bytes", loading.done());
+            line.accept("loading_loaded_perc", percent(loading));
+            line.accept("loading_eta_seconds", loading.remainingSeconds());
+        }));
+        sections.put("Replication", lines(this::replication));
+        sections.put("CPU", lines(InfoStatistics::cpu));
+        sections.put("Cluster", lines(this::clusterMode));
+        sections.put("Raft", lines(line -> raft(status, line)));
+        return sections;
+    }
+
+    private static String percent(Progress progress) {
+        return String.format(Locale.ROOT, "%.2f", progress.percent());
+    }
+
+    private void clusterMode(BiConsumer<String, Object> line) {
+        line.accept("cluster_enabled", options.standalone() ? 0 : 1);
+    }
+
+    /** Called only on the state machine thread. */
     private Map<String, Map<String, String>> sections(ClientHandler client, boolean wantsCommands) {
         NodeStatus status = cluster.status();
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
@@ -111,7 +159,7 @@ final class InfoCommand {
         sections.put("Commandstats", lines(line -> InfoStatistics.commands(tallies, line)));
         sections.put("Errorstats", lines(this::errors));
         sections.put("Latencystats", lines(line -> InfoStatistics.latencies(tallies, line)));
-        sections.put("Cluster", lines(line -> line.accept("cluster_enabled", options.standalone() ? 0 : 1)));
+        sections.put("Cluster", lines(this::clusterMode));
         sections.put("Raft", lines(line -> {
             raft(status, line);
             client.runner().reportSessionStats(line);
@@ -210,6 +258,7 @@ final class InfoCommand {
             line.accept("slave_repl_offset", view.status.appliedIndex());
             line.accept("slave_read_only", options.forward() ? 0 : 1);
         }
+        snapshotTransfer(isMaster, line);
         List<TopologyNode> replicas = isMaster && !options.standalone() ? view.replicas() : List.of();
         line.accept(
                 "connected_slaves",
@@ -222,6 +271,21 @@ final class InfoCommand {
                             + ",offset=" + node.applied() + ",lag=0");
         }
         line.accept("master_repl_offset", view.status.commitIndex());
+    }
+
+    /** A standalone node always reports the role of a master, and may still receive a snapshot. */
+    private void snapshotTransfer(boolean isMaster, BiConsumer<String, Object> line) {
+        Progress receiving = snapshotStore.receiving();
+        if (receiving != null || !isMaster) {
+            line.accept("master_sync_in_progress", receiving == null ? 0 : 1);
+        }
+        if (receiving != null) {
+            line.accept("master_sync_total_bytes", receiving.total());
+            line.accept("master_sync_read_bytes", receiving.done());
+            line.accept("master_sync_left_bytes", receiving.total() - receiving.done());
+            line.accept("master_sync_perc", percent(receiving));
+            line.accept("master_sync_last_io_seconds_ago", (env.nanoTime() - receiving.advancedAt()) / 1_000_000_000L);
+        }
     }
 
     private void raft(NodeStatus status, BiConsumer<String, Object> line) {

@@ -108,6 +108,9 @@ public final class ReadinessCheck {
     }
 
     private static Check checkMachine(ClusterAdmin cluster, NodeStatus status, StateMachineRunner runner) {
+        if (runner.isLoadingSnapshot()) {
+            return new Check("machine", false, "is loading a snapshot");
+        }
         if (runner.outOfServiceError() != null) {
             return new Check("machine", false, "is being rebuilt");
         }

@@ -175,10 +175,14 @@ public final class DivergenceDetector {
         }
     }
 
-    /** Handles a member's periodic digest report. */
-    public void onReport(DigestReport report) {
+    /**
+     * Handles a member's periodic digest report.
+     *
+     * @param receivedAt the wall clock when the report arrived, which may be long ago if a snapshot was loaded since
+     */
+    public void onReport(DigestReport report, long receivedAt) {
         if (report.wallNanos() != 0) {
-            clocks.compareClock(report.storeId(), report.wallNanos(), clock.getAsLong());
+            clocks.compareClock(report.storeId(), report.wallNanos(), receivedAt);
         }
         if (state.outOfServiceError() != null || state.configuration().member(report.storeId()) == null) {
             return;

@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicatedState implements CurrentStateMachineHolder {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
+    /** The old state is released before a snapshot of this size is restored, as the heap may not hold both states. */
+    private static final long LARGE_SNAPSHOT_BYTES = 8L << 20;
 
     private final Supplier<? extends Machine> machines;
     private final SnapshotStore snapshots;
@@ -276,12 +278,16 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * fault may lie with this version of the application.
      *
      * @return the restored snapshot; null if no snapshot exists
-     * @throws IOException if the state machine or the disk failed; the current instance is then unchanged
+     * @throws IOException if the state machine or the disk failed; the current instance must not serve any more
      */
     @Nullable
     public SnapshotInfo restoreNewest() throws IOException {
         while (true) {
             SnapshotInfo info = snapshots.newest();
+            if (info != null && info.length() >= LARGE_SNAPSHOT_BYTES) {
+                // This empty instance only routes commands. Its reads are routed again, because the epoch changes.
+                machine = machines.get();
+            }
             Machine fresh = machines.get();
             if (fresh == machine) {
                 throw new HuckException.StartFailed(

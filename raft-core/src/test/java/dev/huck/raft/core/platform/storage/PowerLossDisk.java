@@ -24,6 +24,9 @@ final class PowerLossDisk implements Disk {
     private final Map<String, Inode> names = new TreeMap<>();
     private final Map<String, Inode> durableNames = new HashMap<>();
     private final Map<String, List<NameChange>> unforced = new TreeMap<>();
+    /** Runs before each deletion. */
+    Runnable beforeDelete = () -> {};
+
     private int openFiles;
     private int operations;
     private int failingOperation = NEVER;
@@ -121,6 +124,10 @@ final class PowerLossDisk implements Disk {
         return names.get(name).content.clone();
     }
 
+    int syncedLength(String name) {
+        return names.get(name).durable.length;
+    }
+
     void flipBit(String name, int bit) {
         byte[] content = content(name);
         content[bit / 8] ^= (byte) (1 << bit % 8);
@@ -163,6 +170,7 @@ final class PowerLossDisk implements Disk {
 
     @Override
     public void delete(String name) throws IOException {
+        beforeDelete.run();
         if (names.containsKey(name)) {
             change(folder(name), map -> map.remove(name));
         }

@@ -86,7 +86,7 @@ class DivergenceDetectorTest {
                     return;
                 }
                 if (message instanceof DigestMessage.DigestReport report) {
-                    agreement.onReport(report);
+                    agreement.onReport(report, report.wallNanos());
                 } else if (message instanceof DigestMessage.DigestRequest question) {
                     calls.add(question.call());
                     if (--rebuiltAtQuestion == 0) {
