@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -17,17 +20,15 @@ import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests a node while its state machine thread loads a snapshot. */
 class SnapshotLoadingTest {
@@ -76,15 +77,16 @@ class SnapshotLoadingTest {
             node.machines.onDigestMessage(new DigestReport(2, 0, 0, node.wall - skewNanos), "127.0.0.1:7482");
         }
         node.wall += TimeUnit.MINUTES.toNanos(1);
-        PrintStream original = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.huck.raft.core.server.divergence.ClockSkewMonitor");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
         try {
             node.manualThread.run();
         } finally {
-            System.setErr(original);
+            logger.detachAppender(lines);
         }
-        return log.toString(StandardCharsets.UTF_8);
+        return lines.list.toString();
     }
 
     @Test
