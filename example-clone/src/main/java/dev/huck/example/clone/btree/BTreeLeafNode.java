@@ -53,8 +53,7 @@ final class BTreeLeafNode extends BTreeNode {
     }
 
     void insert(int at, byte[] key, byte[] value, boolean mark) {
-        keys = keys.with(at, key);
-        values = values.insert(at, value);
+        update(keys.with(at, key), values.insert(at, value));
         marks = BTreeLeafMarkBits.insert(marks, at, mark);
     }
 
@@ -64,19 +63,28 @@ final class BTreeLeafNode extends BTreeNode {
             overwritten.marked(key, values.get(at));
             marks = BTreeLeafMarkBits.set(marks, at, false);
         }
-        values = values.set(at, value);
+        update(keys, values.set(at, value));
     }
 
     /** Replaces the value at an index with a marked value. */
     void mark(int at, byte[] value) {
         marks = BTreeLeafMarkBits.set(marks, at, true);
-        values = values.set(at, value);
+        update(keys, values.set(at, value));
     }
 
     void removeAt(int at) {
-        keys = keys.without(at);
-        values = values.remove(at);
+        update(keys.without(at), values.remove(at));
         marks = BTreeLeafMarkBits.remove(marks, at);
+    }
+
+    /** Stores only the references that have changed, because G1 rescans an old object after any store of a reference. */
+    private void update(BTreeNodeKeys newKeys, ByteStringList newValues) {
+        if (newKeys != keys) {
+            keys = newKeys;
+        }
+        if (newValues != values) {
+            values = newValues;
+        }
     }
 
     @Override
@@ -90,7 +98,9 @@ final class BTreeLeafNode extends BTreeNode {
         BTreeLeafNode rest =
                 new BTreeLeafNode(epoch, keys.slice(from, count), values.slice(from, count), marks >>> from);
         keys = keys.slice(0, from);
-        values = values.slice(0, from);
+        ByteStringList whole = values;
+        values = whole.slice(0, from);
+        whole.recycle();
         marks = BTreeLeafMarkBits.first(marks, from);
         return rest;
     }

@@ -9,58 +9,84 @@ import java.util.Arrays;
  * The sorted keys of a tree node, compared as unsigned bytes. {@link #with} and {@link #without} modify this object
  * unless it is shared ({@link #markShared}), so the caller must use only their result.
  *
+ * <p>Unless a key is too long to be packed, the common prefix of all keys is stored only once.
+ *
  * <p>The head of a key is the eight bytes that follow the common prefix of all keys. The heads are stored in one array,
  * and most searches read only that array, because fetching keys from memory costs more than comparing them.
  */
 final class BTreeNodeKeys {
-    static final BTreeNodeKeys NONE = new BTreeNodeKeys(new PackedByteStrings(), 0, new long[0], 0, 0, 0).markShared();
+    static final BTreeNodeKeys NONE =
+            new BTreeNodeKeys(new PackedByteStrings(), new byte[0], 0, new long[0], 0).markShared();
     private static final int MIXED_LENGTHS = -1;
     /** The number of key heads in one CPU cache line. */
     private static final int HEADS_PER_CACHE_LINE = 8;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    /** The keys without their first {@link #omittedBytes} bytes. */
     private ByteStringList all;
+
+    /** Either the length of the prefix, or 0. */
+    private final int omittedBytes;
+
     private int count;
-    /** The length of a prefix that all keys have in common. */
+    /** A prefix that all keys have in common. */
+    private final byte[] prefix;
+    /** The length of the prefix, which a search needs without loading that array. */
     private final int prefixLength;
     /** The head of each key. The array may have spare capacity at the end. */
     private long[] heads;
     /** The length that all keys have, or {@link #MIXED_LENGTHS} if their lengths differ. */
     private int length;
-    /** The first sixteen bytes of the common prefix, padded with zeros. */
+    /** The first 24 bytes of the common prefix, padded with zeros. */
     private final long first;
 
     private final long second;
+    private final long third;
     private boolean isShared;
 
-    private BTreeNodeKeys(ByteStringList all, int prefixLength, long[] heads, int length, long first, long second) {
+    private BTreeNodeKeys(ByteStringList all, byte[] prefix, int omittedBytes, long[] heads, int length) {
         this.all = all;
-        this.prefixLength = prefixLength;
+        this.prefix = prefix;
+        this.prefixLength = prefix.length;
+        this.omittedBytes = omittedBytes;
         this.heads = heads;
         this.count = heads.length;
         this.length = length;
-        this.first = first;
-        this.second = second;
+        this.first = bytes(prefix, 0);
+        this.second = bytes(prefix, Long.BYTES);
+        this.third = bytes(prefix, 2 * Long.BYTES);
     }
 
-    private static BTreeNodeKeys of(ByteStringList all, int count) {
-        if (count == 0) {
+    private static BTreeNodeKeys of(byte[][] keys) {
+        if (keys.length == 0) {
             return NONE;
         }
-        byte[] lowest = all.get(0);
-        int differs = Arrays.mismatch(lowest, all.get(count - 1));
-        int prefixLength = differs < 0 ? lowest.length : differs;
-        long[] heads = new long[count];
-        int length = lowest.length;
-        for (int i = 0; i < count; i++) {
-            byte[] key = all.get(i);
-            heads[i] = head(key, prefixLength);
-            length = key.length == length ? length : MIXED_LENGTHS;
+        int differs = Arrays.mismatch(keys[0], keys[keys.length - 1]);
+        int prefixLength = Math.min(differs < 0 ? keys[0].length : differs, PackedByteStrings.MAX_STRING_BYTES);
+        byte[] prefix = Arrays.copyOf(keys[0], prefixLength);
+        long[] heads = new long[keys.length];
+        int length = keys[0].length;
+        int omittedBytes = prefixLength;
+        for (int i = 0; i < keys.length; i++) {
+            heads[i] = head(keys[i], prefixLength);
+            length = keys[i].length == length ? length : MIXED_LENGTHS;
+            omittedBytes = isLong(keys[i]) ? 0 : omittedBytes;
         }
-        long first = bytes(lowest, 0) & mask(prefixLength);
-        return new BTreeNodeKeys(
-                all, prefixLength, heads, length, first, bytes(lowest, Long.BYTES) & mask(prefixLength - Long.BYTES));
+        byte[][] suffixes = new byte[keys.length][];
+        for (int i = 0; i < keys.length; i++) {
+            suffixes[i] = suffix(keys[i], omittedBytes);
+        }
+        return new BTreeNodeKeys(PackedByteStrings.packIfShort(suffixes), prefix, omittedBytes, heads, length);
+    }
+
+    /** Whether a key is too long to be copied whenever it is read. */
+    private static boolean isLong(byte[] key) {
+        return key.length > PackedByteStrings.MAX_STRING_BYTES;
+    }
+
+    private static byte[] suffix(byte[] key, int from) {
+        return from == 0 ? key : Arrays.copyOfRange(key, from, key.length);
     }
 
     /** Returns eight bytes of a key as a signed number that sorts like the bytes. */
@@ -72,6 +98,11 @@ final class BTreeNodeKeys {
     private static long bytes(byte[] key, int from) {
         if (key.length - from >= Long.BYTES) {
             return (long) LONG.get(key, from);
+        }
+        if (key.length >= Long.BYTES) {
+            return from >= key.length
+                    ? 0
+                    : (long) LONG.get(key, key.length - Long.BYTES) << 8 * (from + Long.BYTES - key.length);
         }
         long bytes = 0;
         for (int i = 0; i < Long.BYTES; i++) {
@@ -101,11 +132,25 @@ final class BTreeNodeKeys {
     }
 
     byte[] get(int at) {
-        return all.get(at);
+        if (omittedBytes == 0) {
+            return all.get(at);
+        }
+        byte[] suffix = all.get(at);
+        byte[] key = Arrays.copyOf(prefix, omittedBytes + suffix.length);
+        System.arraycopy(suffix, 0, key, omittedBytes, suffix.length);
+        return key;
+    }
+
+    private byte[][] toArray(int from, int to) {
+        byte[][] keys = new byte[to - from][];
+        for (int i = from; i < to; i++) {
+            keys[i - from] = get(i);
+        }
+        return keys;
     }
 
     int length(int at) {
-        return all.length(at);
+        return omittedBytes + all.length(at);
     }
 
     /**
@@ -137,11 +182,27 @@ final class BTreeNodeKeys {
             if (key.length == length && length <= prefixLength + Long.BYTES) {
                 return low;
             }
-            for (; low < count && heads[low] == head; low++) {
-                int order = all.compare(low, key);
-                if (order >= 0) {
-                    return order == 0 ? low : -low - 1;
-                }
+            return findAmongEqualHeads(low, key);
+        }
+        return -low - 1;
+    }
+
+    /** Searches the keys that have the same head as the key at index {@code from}. Returns as {@link #find} does. */
+    private int findAmongEqualHeads(int from, byte[] key) {
+        int low = from;
+        int high = from;
+        while (high + 1 < count && heads[high + 1] == heads[from]) {
+            high++;
+        }
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = all.compare(middle, key, omittedBytes);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
             }
         }
         return -low - 1;
@@ -152,24 +213,27 @@ final class BTreeNodeKeys {
      * all keys with the prefix, and a positive number if it sorts after them.
      */
     private int compareWithPrefix(byte[] key) {
-        if (prefixLength > 2 * Long.BYTES) {
-            return -all.comparePrefix(0, prefixLength, key);
+        if (prefixLength > 3 * Long.BYTES) {
+            return Arrays.compareUnsigned(key, 0, Math.min(prefixLength, key.length), prefix, 0, prefixLength);
         }
         int order = Long.compareUnsigned(bytes(key, 0) & mask(prefixLength), first);
         if (order == 0 && prefixLength > Long.BYTES) {
             order = Long.compareUnsigned(bytes(key, Long.BYTES) & mask(prefixLength - Long.BYTES), second);
+        }
+        if (order == 0 && prefixLength > 2 * Long.BYTES) {
+            order = Long.compareUnsigned(bytes(key, 2 * Long.BYTES) & mask(prefixLength - 2 * Long.BYTES), third);
         }
         return order == 0 && key.length < prefixLength ? -1 : order;
     }
 
     /** Returns these keys with another key inserted at an index. */
     BTreeNodeKeys with(int at, byte[] key) {
-        if (count == 0 || compareWithPrefix(key) != 0) {
-            return of(all.slice(0, count).insert(at, key), count + 1);
+        if (count == 0 || compareWithPrefix(key) != 0 || (omittedBytes > 0 && isLong(key))) {
+            return of(ArrayCopies.inserted(toArray(0, count), at, key));
         } else if (isShared) {
             return copy().with(at, key);
         }
-        all = all.insert(at, key);
+        setAll(all.insert(at, suffix(key, omittedBytes)));
         if (count == heads.length) {
             heads = Arrays.copyOf(heads, (count / HEADS_PER_CACHE_LINE + 1) * HEADS_PER_CACHE_LINE);
         }
@@ -187,23 +251,30 @@ final class BTreeNodeKeys {
             return copy().without(at);
         }
         // The remaining keys may have a longer common prefix, which is recomputed at the next split or merge.
-        all = all.remove(at);
+        setAll(all.remove(at));
         count--;
         System.arraycopy(heads, at + 1, heads, at, count - at);
         return this;
     }
 
+    /** Skips a needless store, as {@link BTreeLeafNode} does. */
+    private void setAll(ByteStringList changed) {
+        if (changed != all) {
+            all = changed;
+        }
+    }
+
     private BTreeNodeKeys copy() {
-        return new BTreeNodeKeys(all.slice(0, count), prefixLength, Arrays.copyOf(heads, count), length, first, second);
+        return new BTreeNodeKeys(all.slice(0, count), prefix, omittedBytes, Arrays.copyOf(heads, count), length);
     }
 
     /** Returns the keys from index {@code from} (inclusive) to index {@code to} (exclusive). */
     BTreeNodeKeys slice(int from, int to) {
-        return of(all.slice(from, to), to - from);
+        return of(toArray(from, to));
     }
 
     /** Returns the concatenation of these keys and the given keys. */
     BTreeNodeKeys concat(BTreeNodeKeys right) {
-        return of(all.concat(right.all), count + right.count);
+        return of(ArrayCopies.joined(toArray(0, count), right.toArray(0, right.count)));
     }
 }

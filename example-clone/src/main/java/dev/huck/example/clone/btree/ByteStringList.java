@@ -14,14 +14,8 @@ sealed interface ByteStringList permits OverlaidByteStrings, PackedByteStrings, 
     /** Passes a string to a visitor as the value of a key, without copying it. */
     boolean visitValue(int at, byte[] key, boolean marked, CopyOnWriteBTree.EntryVisitor visitor);
 
-    /** Compares the string at an index with another string, as unsigned bytes. */
-    int compare(int at, byte[] other);
-
-    /**
-     * Compares the first {@code length} bytes of the string at an index with the start of another string, which may be
-     * shorter.
-     */
-    int comparePrefix(int at, int length, byte[] other);
+    /** Compares the string at an index, as unsigned bytes, with the bytes of another string from an offset on. */
+    int compare(int at, byte[] other, int from);
 
     ByteStringList set(int at, byte[] string);
 
@@ -37,6 +31,14 @@ sealed interface ByteStringList permits OverlaidByteStrings, PackedByteStrings, 
 
     /** Returns the concatenation of this list and a {@linkplain #plain plain} list. */
     ByteStringList concat(ByteStringList right);
+
+    /** Offers this list's memory for reuse. Nothing may use the list afterwards, not even a capture. */
+    default void recycle() {}
+
+    /** Reads the memory at an index, which may be the end of the list, so that it is in the CPU cache for a write. */
+    default int touch(int at) {
+        return 0;
+    }
 
     /** Returns these strings as a list that is either packed or unpacked, without an overlay. */
     default ByteStringList plain() {

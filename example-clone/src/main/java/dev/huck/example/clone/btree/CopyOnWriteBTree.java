@@ -25,6 +25,8 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      * {@link BTreeLeafMarkBits}.
      */
     static final int CAPACITY = Long.SIZE;
+    /** A level is added only when a full root splits, so no tree gets anywhere near this depth. */
+    private static final int MAX_DEPTH = 32;
     /** The approximate memory overhead of an entry, in addition to its key and value. */
     public static final int ENTRY_OVERHEAD_BYTES = 16;
     /** The number of writes that are buffered and then executed together. */
@@ -40,10 +42,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
 
     private final CopyOnWriteTracker captures = new CopyOnWriteTracker();
     /** The keys of the buffered writes, which are executed before any read. */
-    private final byte[][] bufferedKeys = new byte[WRITE_BATCH_SIZE][];
+    private byte[][] bufferedKeys = new byte[WRITE_BATCH_SIZE][];
 
-    private final byte[][] bufferedValues = new byte[WRITE_BATCH_SIZE][];
+    private byte[][] bufferedValues = new byte[WRITE_BATCH_SIZE][];
     private int bufferedCount;
+    /** The index in each node, from the root downwards, that the last lookup or insert has chosen. */
+    private final int[] path = new int[MAX_DEPTH];
     /** Whether the most recently read value is marked. */
     private boolean marked;
     /** Whether buffered writes are being executed. The flag stays true if the execution failed halfway. */
@@ -156,14 +160,17 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     public byte @Nullable [] get(byte[] key) {
         flushWrites();
         BTreeNode node = root;
-        while (node instanceof BTreeBranchNode branch) {
-            node = branch.child(key);
+        int depth = 0;
+        for (; node instanceof BTreeBranchNode branch; depth++) {
+            path[depth] = branch.childFor(key);
+            node = branch.children[path[depth]];
         }
         BTreeLeafNode leaf = (BTreeLeafNode) node;
         int at = leaf.keys.find(key);
         if (at < 0) {
             return null;
         }
+        path[depth] = at;
         marked = leaf.isMarked(at);
         return leaf.values.get(at);
     }
@@ -227,18 +234,33 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         insert(key, value, true);
     }
 
-    /**
-     * Executes the buffered writes.
-     *
-     * <p>In a large tree, a write spends most of its time on cache misses for each node and its keys. If several writes
-     * descend the tree together, the processor handles their cache misses in parallel.
-     */
+    /** Executes the buffered writes. */
     public void flushWrites() {
         if (bufferedCount == 0) {
             return;
         }
         requireConsistent();
         isFlushing = true;
+        captures.refresh();
+        if (bufferedCount == 1) {
+            insert(bufferedKeys[0], bufferedValues[0], false);
+            Arrays.fill(bufferedKeys, 0, 1, null);
+            Arrays.fill(bufferedValues, 0, 1, null);
+        } else {
+            writeTogether();
+            // With G1, a store into a new array is cheaper than a store into an array in the old generation.
+            bufferedKeys = new byte[WRITE_BATCH_SIZE][];
+            bufferedValues = new byte[WRITE_BATCH_SIZE][];
+        }
+        bufferedCount = 0;
+        isFlushing = false;
+    }
+
+    /**
+     * In a large tree, a write spends most of its time on cache misses for each node, its keys and its values. If
+     * several writes descend the tree together, the processor handles their cache misses in parallel.
+     */
+    private void writeTogether() {
         BTreeNode[] nodes = new BTreeNode[bufferedCount];
         Arrays.fill(nodes, root);
         prefetch(nodes);
@@ -256,7 +278,11 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             counts[i] = keys[i].count();
             indexes[i] = keys[i].find(bufferedKeys[i]);
         }
-        captures.refresh();
+        int sum = 0;
+        for (int i = 0; i < bufferedCount; i++) {
+            sum += ((BTreeLeafNode) nodes[i]).values.touch(indexes[i] < 0 ? -indexes[i] - 1 : indexes[i]);
+        }
+        prefetchSink = sum;
         for (int i = 0; i < bufferedCount; i++) {
             BTreeLeafNode leaf = (BTreeLeafNode) nodes[i];
             // An earlier write of this batch may have split this leaf or added a key to it.
@@ -268,10 +294,6 @@ public final class CopyOnWriteBTree implements ReadableBTree {
                 insert(bufferedKeys[i], bufferedValues[i], false);
             }
         }
-        Arrays.fill(bufferedKeys, null);
-        Arrays.fill(bufferedValues, null);
-        bufferedCount = 0;
-        isFlushing = false;
     }
 
     /**
@@ -308,12 +330,13 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         // Full nodes are split on the way down, so the parent always has space for the new child of a split.
         BTreeNode node = root;
-        while (node instanceof BTreeBranchNode branch) {
+        for (int depth = 0; node instanceof BTreeBranchNode branch; depth++) {
             int at = branch.childFor(key);
             if (branch.writableChild(at, captures).isFull()) {
                 branch.split(at, key);
                 at = branch.childFor(key);
             }
+            path[depth] = at;
             node = branch.children[at];
         }
         BTreeLeafNode leaf = (BTreeLeafNode) node;
@@ -321,7 +344,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         bytes += at < 0 ? (long) key.length + value.length : value.length - leaf.values.length(at);
         if (at < 0) {
             leaf.insert(-at - 1, key, value, mark);
-            incrementCounts(key);
+            incrementCounts();
         } else if (mark) {
             leaf.mark(at, value);
         } else {
@@ -329,13 +352,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
     }
 
-    /** Descends the tree a second time to increment the subtree counts. Only new keys need this pass. */
-    private void incrementCounts(byte[] key) {
+    /** Increments the subtree counts along {@link #path}, after a new key was inserted. */
+    private void incrementCounts() {
         BTreeNode node = root;
-        while (node instanceof BTreeBranchNode branch) {
-            int at = branch.childFor(key);
-            branch.counts.add(at, 1);
-            node = branch.children[at];
+        for (int depth = 0; node instanceof BTreeBranchNode branch; depth++) {
+            branch.counts.add(path[depth], 1);
+            node = branch.children[path[depth]];
         }
         size++;
     }
@@ -348,7 +370,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         captures.refresh();
         root = writable(root);
-        remove(root, key);
+        removeAlongPath(root, 0);
         while (root instanceof BTreeBranchNode branch && branch.children.length == 1) {
             root = branch.children[0];
         }
@@ -416,14 +438,14 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         bytes = 0;
     }
 
-    private void remove(BTreeNode node, byte[] key) {
+    private void removeAlongPath(BTreeNode node, int depth) {
+        int at = path[depth];
         if (node instanceof BTreeBranchNode branch) {
-            int at = branch.childFor(key);
-            remove(branch.writableChild(at, captures), key);
+            removeAlongPath(branch.writableChild(at, captures), depth + 1);
             branch.counts.add(at, -1);
             branch.dropOrMergeChild(at, captures);
         } else {
-            ((BTreeLeafNode) node).removeAt(node.keys.find(key));
+            ((BTreeLeafNode) node).removeAt(at);
         }
     }
 

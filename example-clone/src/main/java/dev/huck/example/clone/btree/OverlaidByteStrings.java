@@ -12,12 +12,15 @@ import java.util.Arrays;
  */
 final class OverlaidByteStrings implements ByteStringList {
     /** The number of changes after which a copy of all strings is cheaper than the overlay. */
-    static final int MAX_CHANGES = CopyOnWriteBTree.CAPACITY / 4;
+    static final int MAX_CHANGES = CopyOnWriteBTree.CAPACITY / 2;
+
+    private static final int GROWTH = 8;
+    private static final byte[] REMOVED = {};
 
     private final CopyOnWriteTracker captures;
     private final PackedByteStrings shared;
-    /** The strings that were set or inserted, oldest first. */
-    private ByteStringList added;
+    /** The strings that were set or inserted, oldest first. The array may have spare capacity at the end. */
+    private byte[][] added;
 
     private int addedCount;
     private int changes;
@@ -27,7 +30,7 @@ final class OverlaidByteStrings implements ByteStringList {
     OverlaidByteStrings(CopyOnWriteTracker captures, PackedByteStrings shared) {
         this.captures = captures;
         this.shared = shared;
-        this.added = new PackedByteStrings();
+        this.added = new byte[GROWTH][];
         this.sources = new byte[shared.count()];
         for (int at = 0; at < sources.length; at++) {
             sources[at] = (byte) at;
@@ -37,43 +40,36 @@ final class OverlaidByteStrings implements ByteStringList {
     private OverlaidByteStrings(OverlaidByteStrings original) {
         this.captures = original.captures;
         this.shared = original.shared;
-        this.added = original.added.slice(0, original.addedCount);
+        this.added = original.added.clone();
         this.addedCount = original.addedCount;
         this.changes = original.changes;
         this.sources = original.sources.clone();
     }
 
-    private ByteStringList listOf(int at) {
-        return sources[at] < 0 ? added : shared;
-    }
-
-    private int indexOf(int at) {
-        return sources[at] < 0 ? ~sources[at] : sources[at];
+    private boolean isShared(int at) {
+        return sources[at] >= 0;
     }
 
     @Override
     public byte[] get(int at) {
-        return listOf(at).get(indexOf(at));
+        return isShared(at) ? shared.get(sources[at]) : added[~sources[at]];
     }
 
     @Override
     public int length(int at) {
-        return listOf(at).length(indexOf(at));
+        return isShared(at) ? shared.length(sources[at]) : get(at).length;
     }
 
     @Override
     public boolean visitValue(int at, byte[] key, boolean marked, CopyOnWriteBTree.EntryVisitor visitor) {
-        return listOf(at).visitValue(indexOf(at), key, marked, visitor);
+        return isShared(at)
+                ? shared.visitValue(sources[at], key, marked, visitor)
+                : visitor.entry(key, marked, get(at), 0, length(at));
     }
 
     @Override
-    public int compare(int at, byte[] other) {
-        return listOf(at).compare(indexOf(at), other);
-    }
-
-    @Override
-    public int comparePrefix(int at, int length, byte[] other) {
-        return listOf(at).comparePrefix(indexOf(at), length, other);
+    public int compare(int at, byte[] other, int from) {
+        return Arrays.compareUnsigned(get(at), 0, length(at), other, from, other.length);
     }
 
     @Override
@@ -82,7 +78,7 @@ final class OverlaidByteStrings implements ByteStringList {
             return merged().set(at, string);
         }
         if (sources[at] < 0) {
-            added = added.set(indexOf(at), string);
+            added[~sources[at]] = string;
         } else {
             sources[at] = add(string);
         }
@@ -106,7 +102,7 @@ final class OverlaidByteStrings implements ByteStringList {
             return merged().remove(at);
         }
         if (sources[at] < 0) {
-            added = added.set(indexOf(at), new byte[0]); // Frees the memory, and keeps the later indexes.
+            added[~sources[at]] = REMOVED; // Frees the memory, and keeps the later indexes.
         }
         System.arraycopy(sources, at + 1, sources, at, sources.length - 1 - at);
         sources = Arrays.copyOf(sources, sources.length - 1);
@@ -115,7 +111,10 @@ final class OverlaidByteStrings implements ByteStringList {
     }
 
     private byte add(byte[] string) {
-        added = added.insert(addedCount, string);
+        if (addedCount == added.length) {
+            added = Arrays.copyOf(added, addedCount + GROWTH);
+        }
+        added[addedCount] = string;
         changes++;
         return (byte) ~addedCount++;
     }
@@ -126,8 +125,12 @@ final class OverlaidByteStrings implements ByteStringList {
 
     /** Returns these strings as a plain list, in the shared array itself if no capture reads it and the strings fit. */
     private ByteStringList merged() {
-        if (captures.hasCaptures() || !fitsInPlace()) {
-            return slice(0, sources.length);
+        if (captures.hasCaptures()) {
+            return plain();
+        } else if (!fitsInPlace()) {
+            ByteStringList copy = plain();
+            shared.recycle();
+            return copy;
         }
         ByteStringList list = shared;
         for (int at = 0; at < sources.length; at++) {

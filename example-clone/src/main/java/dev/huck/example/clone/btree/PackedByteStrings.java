@@ -50,7 +50,7 @@ final class PackedByteStrings implements ByteStringList {
             used += strings[i].length;
             ends[i] = used;
         }
-        byte[] bytes = new byte[used + used / 8];
+        byte[] bytes = ByteArrayPool.take(used);
         for (int i = 0; i < strings.length; i++) {
             System.arraycopy(strings[i], 0, bytes, ends[i] - strings[i].length, strings[i].length);
         }
@@ -85,14 +85,8 @@ final class PackedByteStrings implements ByteStringList {
     }
 
     @Override
-    public int compare(int at, byte[] other) {
-        return Arrays.compareUnsigned(bytes, start(at), start(at + 1), other, 0, other.length);
-    }
-
-    @Override
-    public int comparePrefix(int at, int length, byte[] other) {
-        int start = start(at);
-        return Arrays.compareUnsigned(bytes, start, start + length, other, 0, Math.min(length, other.length));
+    public int compare(int at, byte[] other, int from) {
+        return Arrays.compareUnsigned(bytes, start(at), start(at + 1), other, from, other.length);
     }
 
     @Override
@@ -137,7 +131,10 @@ final class PackedByteStrings implements ByteStringList {
         }
         System.arraycopy(bytes, end, target, end + growth, used - end);
         System.arraycopy(string, 0, target, start, string.length);
-        bytes = target;
+        if (target != bytes) {
+            recycle();
+            bytes = target;
+        }
         count += fresh - old;
         if (length == MIXED_LENGTHS) {
             moveEnds(at + old, at + fresh, growth);
@@ -159,13 +156,20 @@ final class PackedByteStrings implements ByteStringList {
         }
     }
 
-    /**
-     * Returns the current array if its size is suitable, or else a new array with an eighth of spare capacity for later
-     * inserts.
-     */
+    /** Returns the current array if its size is suitable, or else another array. */
     private byte[] arrayWithCapacity(int needed) {
-        boolean fits = needed <= bytes.length && needed >= bytes.length / 2;
-        return fits ? bytes : new byte[needed + needed / 8];
+        boolean fits = needed <= bytes.length && ByteArrayPool.roundUp(needed) >= bytes.length / 2;
+        return fits ? bytes : ByteArrayPool.take(needed);
+    }
+
+    @Override
+    public void recycle() {
+        ByteArrayPool.recycle(bytes);
+    }
+
+    @Override
+    public int touch(int at) {
+        return bytes.length == 0 ? 0 : bytes[Math.min(start(at), bytes.length - 1)];
     }
 
     private int[] ends() {
@@ -181,7 +185,9 @@ final class PackedByteStrings implements ByteStringList {
         for (int i = 0; i < rest.length; i++) {
             rest[i] -= start;
         }
-        return new PackedByteStrings(Arrays.copyOfRange(bytes, start, start(to)), to - from, length, rest);
+        byte[] copy = ByteArrayPool.take(start(to) - start);
+        System.arraycopy(bytes, start, copy, 0, start(to) - start);
+        return new PackedByteStrings(copy, to - from, length, rest);
     }
 
     @Override

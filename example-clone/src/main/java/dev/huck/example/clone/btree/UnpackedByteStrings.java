@@ -33,13 +33,8 @@ final class UnpackedByteStrings implements ByteStringList {
     }
 
     @Override
-    public int compare(int at, byte[] other) {
-        return Arrays.compareUnsigned(all[at], other);
-    }
-
-    @Override
-    public int comparePrefix(int at, int length, byte[] other) {
-        return Arrays.compareUnsigned(all[at], 0, length, other, 0, Math.min(length, other.length));
+    public int compare(int at, byte[] other, int from) {
+        return Arrays.compareUnsigned(all[at], 0, all[at].length, other, from, other.length);
     }
 
     @Override

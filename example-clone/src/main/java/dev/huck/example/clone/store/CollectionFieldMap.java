@@ -21,6 +21,7 @@ public final class CollectionFieldMap {
 
     private long reservedCollection = StoredValue.NO_COLLECTION;
     private @Nullable BTreePrefixView region;
+    private boolean wasLastChangeSet;
 
     private CollectionFieldMap(CollectionElementStore elements) {
         this.elements = elements;
@@ -78,6 +79,11 @@ public final class CollectionFieldMap {
         return collection;
     }
 
+    /** Whether the map has no field. After a field was set, this is cheaper than {@link #size}. */
+    boolean isEmpty() {
+        return !wasLastChangeSet && size() == 0;
+    }
+
     public long size() {
         return region == null ? packed.size() : region.size();
     }
@@ -89,12 +95,18 @@ public final class CollectionFieldMap {
     /** Sets the value of a field and returns the previous value, or null if the field is new. */
     public byte @Nullable [] put(byte[] field, byte[] value) {
         byte[] old = get(field);
+        set(field, value);
+        return old;
+    }
+
+    /** Sets the value of a field without looking up the previous value. */
+    public void set(byte[] field, byte[] value) {
+        wasLastChangeSet = true;
         if (region == null && packed.canFit(field, value)) {
             packed = packed.with(field, value);
         } else {
             unpacked().put(field, value);
         }
-        return old;
     }
 
     private BTreePrefixView unpacked() {
@@ -114,6 +126,7 @@ public final class CollectionFieldMap {
 
     /** Removes a field and returns its value, or null if the field did not exist. */
     public byte @Nullable [] remove(byte[] field) {
+        wasLastChangeSet = false;
         if (region != null) {
             return region.remove(field);
         }

@@ -297,7 +297,7 @@ public final class Database {
             @Nullable StoredValue old,
             StoredValue.DataType kind,
             CollectionFieldMap fields) {
-        if (fields.size() > 0) {
+        if (!fields.isEmpty()) {
             store(context, key, old, kind, fields.content());
         } else if (old != null) {
             remove(context, key);
@@ -341,7 +341,7 @@ public final class Database {
 
     /** Replaces any value of a key with a new field map. If the map is empty, the key is deleted. */
     public void replace(WriteContext context, byte[] key, StoredValue.DataType kind, CollectionFieldMap fields) {
-        if (fields.size() > 0) {
+        if (!fields.isEmpty()) {
             set(context, key, new StoredValue(kind, ExpiryIndex.NONE, fields.content()));
         } else {
             remove(context, key);

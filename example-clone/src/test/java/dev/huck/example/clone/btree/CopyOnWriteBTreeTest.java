@@ -62,10 +62,12 @@ class CopyOnWriteBTreeTest {
     void keysWithArbitraryBytesAreKeptInOrder(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         byte[] bytes = {0, 0, 1, 'a', -1, Byte.MIN_VALUE, Byte.MAX_VALUE};
+        int longest = PackedByteStrings.MAX_STRING_BYTES;
+        int[] prefixLengths = seed % 2 == 0 ? new int[] {0, 6, 12} : new int[] {15, 22, 30, longest - 10, longest + 5};
         CopyOnWriteBTree tree = new CopyOnWriteBTree();
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         for (int step = 0; step < 30_000; step++) {
-            int prefix = random.nextInt(3) * 6;
+            int prefix = prefixLengths[random.nextInt(prefixLengths.length)];
             byte[] key = new byte[prefix + random.nextInt(12)];
             Arrays.fill(key, 0, prefix, (byte) 'p');
             for (int i = prefix; i < key.length; i++) {

@@ -98,7 +98,7 @@ public final class SortedSetCommands {
             Double before = members.score(member);
             last = options.score(before, ScoreCodec.parse(command.bytes(i)));
             if (last != null && !last.equals(before)) {
-                members.put(member, last);
+                members.replace(member, before, last);
                 added += before == null ? 1 : 0;
                 updated += before == null ? 0 : 1;
             }

@@ -61,12 +61,17 @@ public final class SortedSetValue {
     }
 
     public void put(byte[] member, double score) {
+        replace(member, score(member), score);
+    }
+
+    /** Sets the score of a member whose current score the caller has just read; {@code old} is null for a new member. */
+    void replace(byte[] member, @Nullable Double old, double score) {
         byte[] encoded = ScoreCodec.encode(score);
-        byte[] old = scores.put(member, encoded);
+        scores.set(member, encoded);
         packedOrder = null;
         if (order != null) {
             if (old != null) {
-                order.remove(orderKey(old, member));
+                order.remove(orderKey(ScoreCodec.encode(old), member));
             }
             order.put(orderKey(encoded, member), FIRST);
         } else if (scores.collection() != StoredValue.NO_COLLECTION) {

@@ -30,9 +30,11 @@ public record ZaddOptions(int first, Set<ZaddFlag> given) {
         /** Adds the given number to the member's score, and replies with the sum. */
         INCR;
 
+        private final String word = name().toLowerCase(Locale.ROOT);
+
         private static @Nullable ZaddFlag at(Command zadd, int argument) {
             for (ZaddFlag option : values()) {
-                if (argument < zadd.count() && zadd.is(argument, option.name().toLowerCase(Locale.ROOT))) {
+                if (argument < zadd.count() && zadd.is(argument, option.word)) {
                     return option;
                 }
             }
