@@ -47,6 +47,8 @@ public final class ExactlyOneReplyGuard implements Reply {
     /** The number of elements that are still missing from the current reply. */
     private long missingElements;
 
+    /** Whether the command is a read, whose result no other node compares. */
+    private boolean isRead;
     /** Hash of the command's reply, computed even without a receiver; replaced once the result is known. */
     private long hash;
 
@@ -101,6 +103,7 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     public void begin(@Nullable ReplySink to) {
         sink = to;
+        isRead = false;
         hasError = false;
         missingElements = 1;
         hash = 0;
@@ -139,6 +142,12 @@ public final class ExactlyOneReplyGuard implements Reply {
     /** Whether the last reply was passed to a receiver, and completely if that was required. */
     public boolean wasDelivered() {
         return wasDelivered;
+    }
+
+    /** Begins the reply to a read. Byte strings are not hashed then, which saves time for long replies. */
+    public void beginRead(ReplySink receiver) {
+        begin(receiver);
+        isRead = true;
     }
 
     /** Sets the command's result, which is hashed instead of the reply. */
@@ -342,8 +351,10 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     @Override
     public void bulk(byte[] bytes, int offset, int length) {
-        count(bytes, offset, length);
-        alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 2), bytes, offset, length);
+        if (!isRead) {
+            count(bytes, offset, length);
+            alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 2), bytes, offset, length);
+        }
         write(0, to -> to.bulk(bytes, offset, length));
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * read changes nothing. State machine thread only.
  */
 final class ReadExecutor {
-    private static final String LATER_WRITE_VISIBLE =
+    static final String LATER_WRITE_VISIBLE =
             "CLUSTERDOWN the state may already include a later write; nothing was read, try again";
 
     static final String REPLY_BUFFER_FULL = "BUSY too many replies are waiting for a slow command; nothing was read";
@@ -220,7 +220,8 @@ final class ReadExecutor {
             return false;
         }
         for (QueuedClientCommand later = read.next; later != null && later != before; later = later.next) {
-            boolean executed = read.wasReturned && later.forward && later.state == OperationState.DONE;
+            boolean executed =
+                    read.wasReturned && later.forward && !later.overtakesReads && later.state == OperationState.DONE;
             if (later.kind == OperationType.WRITE && (replaced || later.outcomeUnknown || executed)) {
                 return true;
             }
@@ -233,7 +234,7 @@ final class ReadExecutor {
         if (command == null) {
             throw new AssertionError("a read without a command");
         }
-        guard.begin(sink);
+        guard.beginRead(sink);
         try {
             if (read.epoch != state.epoch()) {
                 // The read's functions belong to a discarded state machine instance, and would read its outdated state.

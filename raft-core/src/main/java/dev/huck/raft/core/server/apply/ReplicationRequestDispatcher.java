@@ -101,10 +101,10 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     }
 
     /**
-     * Dispatches a connection's undispatched operations, as far as their order allows. A forwarded write comes back
-     * through the log without its connection, so the connection's earlier reads could see its effect. Such a write is
-     * therefore sent only after these reads are answered or forwarded too. Nothing is sent while an earlier command may
-     * block or is being prepared.
+     * Dispatches a connection's undispatched operations, as far as their order allows. The connection's earlier reads
+     * must not see the effect of a forwarded command. If this node will recognize a write in the log, it runs those reads
+     * just before the write. Any other command is forwarded only after those reads are answered or forwarded too. Nothing
+     * is sent while an earlier command may block or is being prepared.
      */
     void dispatch(ReplyQueue replies) {
         List<QueuedClientCommand> submitted = new ArrayList<>();
@@ -122,9 +122,11 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 }
                 boolean read = next.kind == OperationType.READ;
                 boolean forward = replies.isForwardedBy(replicator) && !(read && isServedLocally(next));
-                if (forward && next.readsBefore > replies.isolatedReads) {
+                boolean overtakesReads = forward && next.readsBefore > replies.isolatedReads;
+                if (overtakesReads && (next.holdsBackLater || !forwarded.canRecognize(next))) {
                     break;
                 }
+                next.overtakesReads = overtakesReads;
                 next.isOverdue = now - next.startedAt >= leaderWaitNanos;
                 next.requeuedBefore = replies.requeuedCount;
                 next.isSent = true;
@@ -310,13 +312,22 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
 
     /** Records that the state machine was replaced, so that this node may not have seen all writes in the log. */
     void recordLogGap() {
+        forwarded.forEachOvertakingWrite(this::failReadsBefore);
         forwarded.recordGap();
     }
 
     /** Handles a configuration change: a leader of an older version may log writes without their origins. */
     void onConfigurationApplied() {
         if (!state.allSupportBlocking()) {
-            forwarded.recordGap();
+            recordLogGap();
+        }
+    }
+
+    private void failReadsBefore(QueuedClientCommand write) {
+        for (QueuedClientCommand each = write.replies.queue.head(); each != null && each != write; each = each.next) {
+            if (each.kind == OperationType.READ) {
+                fail(each, ReadExecutor.LATER_WRITE_VISIBLE);
+            }
         }
     }
 
@@ -334,7 +345,9 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     public void fail(QueuedClientCommand operation, String error) {
         if (operation.state == OperationState.WAITING || operation.state == OperationState.READY) {
             blockedClients.onFailed(operation);
-            untrack(operation);
+            if (!operation.overtakesReads) {
+                untrack(operation);
+            }
             operation.state = OperationState.FAILED;
             operation.error = error;
             if (operation.kind == OperationType.WRITE && error.startsWith("CLUSTERDOWN")) {

@@ -171,7 +171,9 @@ public final class ReplyScheduler {
                 operation.deliveryListener = deliveryAcks.relayed(operation.blockedAs, operation.origin);
             }
             waiting.onCompletedAtLeader(operation);
-            dispatcher.untrack(operation);
+            if (!operation.overtakesReads) {
+                dispatcher.untrack(operation);
+            }
             boolean atHead = replies.queue.head() == operation;
             RecordedReply recorded = new RecordedReply(atHead ? Long.MAX_VALUE : replies.maxBufferedReplyBytes());
             try {
@@ -242,6 +244,9 @@ public final class ReplyScheduler {
     void pop(ReplyQueue replies) {
         QueuedClientCommand head = replies.queue.head();
         Runnable afterReply = head == null ? null : head.afterReply;
+        if (head != null && head.overtakesReads) {
+            dispatcher.untrack(head);
+        }
         times.answered(head);
         replies.pop();
         if (afterReply != null) {

@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,19 @@ public final class ForwardedWriteTracker {
             operation.gapsWhenSent = gaps;
             sent.put(number, operation);
         }
+    }
+
+    /** Whether a command that is forwarded now is a write that this node will recognize in the log by its origin. */
+    public boolean canRecognize(QueuedClientCommand operation) {
+        return operation.kind == OperationType.WRITE
+                && !state.configuration().members().isEmpty()
+                && state.allSupportBlocking();
+    }
+
+    /** Passes on the tracked writes that were forwarded ahead of reads, in the order in which they were sent. */
+    public void forEachOvertakingWrite(Consumer<QueuedClientCommand> action) {
+        new TreeMap<>(sent)
+                .values().stream().filter(write -> write.overtakesReads).forEach(action);
     }
 
     /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */

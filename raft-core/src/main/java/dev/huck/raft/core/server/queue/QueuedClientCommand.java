@@ -135,6 +135,11 @@ public final class QueuedClientCommand implements ClientRequest {
     /** The number of log gaps that this node had seen when it forwarded the operation. State machine thread only. */
     public long gapsWhenSent;
 
+    /**
+     * Whether this write was forwarded while an earlier read of its connection was still waiting. This node must find
+     * the write in the log, and run that read first. State machine thread only.
+     */
+    public boolean overtakesReads;
     /** Whether this read is certain not to see a later command of its connection. State machine thread only. */
     public boolean isIsolated;
 

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.forwarding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -130,6 +131,41 @@ final class ForwardedWriteTrackerTest {
         shell.commitForwarded(first, last);
         shell.beginTerm();
         assertEquals(":1 :1 :6", client.received());
+    }
+
+    @Test
+    void pipelineOfLocalReadsAndWritesIsAnsweredWithOneCommit() {
+        client.read(Consistency.HIGH, "get")
+                .send("inc")
+                .read(Consistency.HIGH, "get")
+                .send("add 5");
+        assertFalse(nextForwarded().forward);
+        QueuedClientCommand first = nextForwarded();
+        assertFalse(nextForwarded().forward);
+        QueuedClientCommand second = nextForwarded();
+        shell.commitForwarded(first, second);
+        assertEquals(":0 :1 :1 :6", client.received());
+    }
+
+    @Test
+    void localReadDoesNotSeeLaterWriteThatLeaderHasAnswered() {
+        client.read(Consistency.HIGH, "get").send("inc");
+        nextForwarded();
+        QueuedClientCommand write = nextForwarded();
+        leaderReplies(write, 1);
+        assertEquals("", client.received());
+        shell.commitForwarded(write);
+        assertEquals(":0 :1", client.received());
+    }
+
+    @Test
+    void localReadFailsWhenLaterWriteMayBeLoggedWithoutOrigin() {
+        client.read(Consistency.HIGH, "get").send("inc");
+        nextForwarded();
+        leaderReplies(nextForwarded(), 1);
+        shell.configure(2);
+        String received = client.received();
+        assertTrue(received.matches("-CLUSTERDOWN the state may already include a later write.* :1"), received);
     }
 
     @Test

@@ -140,7 +140,7 @@ final class ForwardingFollowerTest {
     }
 
     @Test
-    void writeIsNotForwardedWhileEarlierLocalReadWaits() {
+    void writeWithoutOriginIsNotForwardedWhileEarlierLocalReadWaits() {
         client.read(LOW.minIndex(1), "get");
         client.send("inc");
         assertEquals("", client.received());
