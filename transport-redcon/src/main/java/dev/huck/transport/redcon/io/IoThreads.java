@@ -19,8 +19,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The I/O threads, and the kind of channel that they use. There are few threads, because most work is done elsewhere,
- * and one wake-up then serves more connections. On Linux, Netty's native transport is used if it can be loaded; it
+ * The I/O threads, and the kind of channel that they use. There is one thread for every two processors, because the
+ * event loop, the log and the state machine need the others. On Linux, Netty's native transport is used if it can be loaded; it
  * takes about a tenth less processor time for short pipelines. Otherwise Java's selectors are used.
  *
  * @param group the threads
@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public record IoThreads(
         EventLoopGroup group, Class<? extends ServerSocketChannel> server, Class<? extends SocketChannel> client) {
-    private static final int MAX_THREADS = 2;
     /** The number of Linux's socket state {@code TCP_CLOSE}. */
     private static final int TCP_CLOSE = 7;
 
@@ -44,7 +43,7 @@ public record IoThreads(
      */
     public static IoThreads open(boolean netty41) {
         boolean epoll = Epoll.isAvailable();
-        int count = Math.max(1, Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors() / 2));
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         EventLoopGroup group = netty41 ? Netty41.group(epoll, count) : Netty42.group(epoll, count);
         return epoll
                 ? new IoThreads(group, EpollServerSocketChannel.class, EpollSocketChannel.class)

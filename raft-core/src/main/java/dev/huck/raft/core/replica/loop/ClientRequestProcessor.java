@@ -42,6 +42,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRequestProcessor {
     private static final int MAX_COMMANDS_PER_ENTRY = 1024;
+    /**
+     * This many queued writes become an entry without waiting for more. They outweigh an entry's fixed cost, and with
+     * several entries in flight the nodes parse, sync and apply at the same time.
+     */
+    private static final int COMMANDS_WITHOUT_WAITING = 128;
+
     private static final long MAX_BYTES_PER_ENTRY = 1 << 20;
     /** Smaller entries are not compressed, because a sync and a round trip dominate their cost anyway. */
     private static final long MIN_COMPRESSED_BYTES = 16 << 10;
@@ -203,14 +209,15 @@ public final class ClientRequestProcessor {
     /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
     void endIteration(EventLoopWakeupBatcher timeout) {
         pending.endIteration();
-        int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), MAX_COMMANDS_PER_ENTRY, environment.nanoTime());
+        int maxWrites =
+                groupCommit.commandsBeforeWakeup(writes.size(), COMMANDS_WITHOUT_WAITING, environment.nanoTime());
         timeout.setLimits(maxWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
     }
 
     private void proposeWrites(long now, long deadline) {
         int from = 0;
         while (from < writes.size()) {
-            boolean full = writes.size() - from >= MAX_COMMANDS_PER_ENTRY || writesBytes >= MAX_BYTES_PER_ENTRY;
+            boolean full = writes.size() - from >= COMMANDS_WITHOUT_WAITING || writesBytes >= MAX_BYTES_PER_ENTRY;
             if (!full && waitsForMore(now)) {
                 break;
             }

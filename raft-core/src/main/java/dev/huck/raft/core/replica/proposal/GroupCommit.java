@@ -14,6 +14,8 @@ public final class GroupCommit {
     /** The next entry does not wait for the slowest eighth of the clients. */
     private static final int STRAGGLER_DIVISOR = 8;
 
+    private static final int MAX_COUNTED_COMMANDS = 1 << 20;
+
     private final Raft raft;
     /** The number of commands in flight, and when the first of them was proposed. */
     private int inFlightCommands;
@@ -33,7 +35,8 @@ public final class GroupCommit {
         if (inFlightCommands == 0) {
             proposedAt = now;
         }
-        inFlightCommands += commands;
+        // Under a constant load, some entry may be in flight for hours.
+        inFlightCommands = Math.min(inFlightCommands + commands, MAX_COUNTED_COMMANDS);
     }
 
     /**
@@ -70,13 +73,15 @@ public final class GroupCommit {
      * clients have sent again.
      *
      * @param waiting the number of queued commands; if it is 0, no timer is set to end the wait for clients
-     * @param full number of commands that fill an entry
+     * @param full the number of commands that become an entry without waiting
      */
     public int commandsBeforeWakeup(int waiting, int full, long now) {
         if (isLeader() && hasUncommittedEntries()) {
             return now - proposedAt < heartbeat() ? full - waiting - 1 : 0;
         }
-        return waiting > 0 && remainingClientWaitNanos(waiting, now) > 0 ? expectedCommands - waiting - 1 : 0;
+        return waiting > 0 && remainingClientWaitNanos(waiting, now) > 0
+                ? Math.min(full, expectedCommands) - waiting - 1
+                : 0;
     }
 
     private long heartbeat() {
