@@ -56,6 +56,13 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
     private static final int THROTTLE_FACTOR = 4;
 
     private static final long MAX_THROTTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /**
+     * The pauses of one file add up to at most this, because a state machine keeps the old version of everything that
+     * changes while its snapshot is written.
+     */
+    private static final long MAX_TOTAL_THROTTLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Without pauses, a large file is synced at only one of this many calls. */
+    private static final int THROTTLE_CALLS_PER_SYNC = 4;
 
     private static final boolean IS_WINDOWS =
             System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
@@ -191,7 +198,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(file(name));
+        LargeFileDeleter.deleteIfExists(file(name));
     }
 
     @Override
@@ -279,6 +286,8 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
         private final Path path;
         private final FileChannel channel;
         private long throttledAt = System.nanoTime();
+        private long pausedNanos;
+        private long throttleCalls;
 
         ChannelFile(Path path, FileChannel channel) {
             this.path = path;
@@ -329,9 +338,14 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
          */
         @Override
         public void throttle() throws IOException {
-            force();
-            long worked = System.nanoTime() - throttledAt;
-            LockSupport.parkNanos(Math.min(THROTTLE_FACTOR * worked, MAX_THROTTLE_NANOS));
+            if (pausedNanos < MAX_TOTAL_THROTTLE_NANOS) {
+                force();
+                long pause = Math.min(THROTTLE_FACTOR * (System.nanoTime() - throttledAt), MAX_THROTTLE_NANOS);
+                LockSupport.parkNanos(pause);
+                pausedNanos += pause;
+            } else if (++throttleCalls % THROTTLE_CALLS_PER_SYNC == 0) {
+                force();
+            }
             if (stopping) {
                 throw new InterruptedIOException("the node is stopping");
             }
