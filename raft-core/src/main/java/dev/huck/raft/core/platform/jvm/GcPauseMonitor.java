@@ -53,7 +53,7 @@ final class GcPauseMonitor {
 
     private String advice(String collector) {
         if (collector.equals("G1 Old Generation")) {
-            return "start the JVM with -XX:+ExplicitGCInvokesConcurrent and a larger -Xmx";
+            return "start the JVM with a larger -Xmx";
         }
         if (collector.startsWith("G1 ")) {
             return "start the JVM with -XX:MaxGCPauseMillis=" + Math.max(1, electionTimeoutMillis / 10);
@@ -61,6 +61,6 @@ final class GcPauseMonitor {
         if (collector.endsWith("Pauses")) {
             return "start the JVM with a larger -Xmx";
         }
-        return "start the JVM with -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent";
+        return "start the JVM with -XX:+UseG1GC";
     }
 }

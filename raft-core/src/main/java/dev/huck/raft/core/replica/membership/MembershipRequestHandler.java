@@ -19,6 +19,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,8 @@ public final class MembershipRequestHandler {
     private final Map<Long, Consumer<RaftEffect.MembershipChangeEnded>> changes = new HashMap<>();
     /** Pending requests by the address of an invited node. */
     private final Map<String, MembershipChangeRequest> invited = new HashMap<>();
+    /** The store ids of joining nodes, which repeat their requests while they receive the data. */
+    private final Set<Long> admitting = new HashSet<>();
 
     private long lastRequestId;
 
@@ -166,7 +169,9 @@ public final class MembershipRequestHandler {
             submitIfReady(invitation, view.configuration());
             return;
         }
-        LOG.info("received add peer request from {}", newcomer.address());
+        if (!admitting.contains(newcomer.storeId())) {
+            LOG.info("received add peer request from {}", newcomer.address());
+        }
         admit(newcomer, step(newcomer, view.configuration()));
     }
 
@@ -236,9 +241,10 @@ public final class MembershipRequestHandler {
     }
 
     private void admit(Member newcomer, ConfigurationChange.Step step) {
+        admitting.add(newcomer.storeId());
         change(ConfigurationChange.of(step), ended -> {
             HuckException problem = toException(ended, newcomer.address());
-            if (problem == null) {
+            if (admitting.remove(newcomer.storeId()) && problem == null) {
                 LOG.info("node {} added successfully", newcomer.address());
             }
             reply(newcomer, problem == null, problem == null ? self.address() : String.valueOf(problem.getMessage()));

@@ -95,7 +95,7 @@ final class ConfigCommands {
         table.container("config", "Shows and changes settings of this node.", "while_full");
         table.add(
                 spec("get", Arity.atLeast(2)).help("Returns the settings whose names match a pattern.", "pattern ..."),
-                (client, command) -> client.answer(reply -> get(client.context().machine(), command, reply), command));
+                this::get);
         table.add(
                 spec("set", Arity.atLeast(3))
                         .help("Changes settings until the node stops: all of them, or none.", "name value ..."),
@@ -119,6 +119,15 @@ final class ConfigCommands {
 
     private static CommandSpec spec(String name, Arity arity) {
         return CommandSpec.of("config|" + name, arity, "admin", "noscript", "loading", "stale");
+    }
+
+    private void get(ClientHandler client, Command command) {
+        Consumer<Reply> respond = reply -> get(client.context().machine(), command, reply);
+        if (client.runner().isLoadingSnapshot()) {
+            client.answerOnMachineThread(respond, command); // Until then, the state machine may be an empty one.
+        } else {
+            client.answer(respond, command);
+        }
     }
 
     private void get(Machine machine, Command command, Reply reply) {

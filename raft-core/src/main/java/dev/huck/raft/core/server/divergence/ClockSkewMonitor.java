@@ -20,7 +20,12 @@ final class ClockSkewMonitor {
      */
     private static final int REPORTS_BEFORE_WARNING = 2;
 
+    /** Reports that arrive closer together than this were queued, for example while this node was down. */
+    private static final long MIN_REPORT_GAP_NANOS = 500_000_000L;
+
     private final StateDigestChannel channel;
+    /** For each member, this node's wall clock at the member's last report. */
+    private final Map<Long, Long> reportedAt = new HashMap<>();
     /** For each member, the number of consecutive reports with a skewed clock, capped at {@link #REPORTS_BEFORE_WARNING}. */
     private final Map<Long, Integer> skewedReports = new HashMap<>();
 
@@ -36,9 +41,13 @@ final class ClockSkewMonitor {
      * @param own this node's wall clock, in nanoseconds since the epoch
      */
     void compareClock(long member, long theirs, long own) {
+        Long previous = reportedAt.put(member, own);
         long ahead = (theirs - own) / 1_000_000;
         if (Math.abs(ahead) <= MAX_SKEW_MILLIS) {
             skewedReports.remove(member);
+            return;
+        }
+        if (previous != null && Math.abs(own - previous) < MIN_REPORT_GAP_NANOS) {
             return;
         }
         int before = skewedReports.getOrDefault(member, 0);

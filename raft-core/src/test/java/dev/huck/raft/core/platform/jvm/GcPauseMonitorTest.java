@@ -38,7 +38,7 @@ class GcPauseMonitorTest {
     @ParameterizedTest
     @CsvSource({
         "MarkSweepCompact, -XX:+UseG1GC",
-        "G1 Old Generation, with -XX:+ExplicitGCInvokesConcurrent",
+        "G1 Old Generation, with a larger -Xmx",
         "G1 Concurrent GC, -XX:MaxGCPauseMillis=60",
         "ZGC Pauses, -Xmx"
     })

@@ -35,8 +35,7 @@ class ProgressTrackerTest {
         assertEquals(
                 List.of(
                         "loading: 3,000 of 8,000 bytes (37%), about 5 s left",
-                        "loading: 6,000 of 8,000 bytes (75%), about 2 s left",
-                        "loading: done, 8,000 bytes in 8.0 s"),
+                        "loading: 6,000 of 8,000 bytes (75%), about 2 s left", "loading: done, 8,000 bytes in 8.0 s"),
                 lines);
     }
 }

@@ -45,6 +45,8 @@ class SnapshotLoadingTest {
             assertTrue(text.contains("loading:1"), text);
             assertTrue(text.contains("loading_total_bytes:" + info.length()), text);
             assertTrue(text.contains("loading_loaded_perc:50."), text);
+            assertEquals(
+                    "", node.connect().send("config get maxmemory").connection.received());
         });
         String text = client.send("info persistence").received();
         assertTrue(text.contains("loading:0"), text);

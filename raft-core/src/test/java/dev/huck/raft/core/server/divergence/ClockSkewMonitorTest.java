@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests when a node warns about another member's clock. */
 class ClockSkewMonitorTest {
+    private long now = TimeUnit.SECONDS.toNanos(100);
     private final Logger log = (Logger) LoggerFactory.getLogger(ClockSkewMonitor.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final ClockSkewMonitor watch = new ClockSkewMonitor(new StateDigestChannel() {
@@ -48,8 +49,17 @@ class ClockSkewMonitorTest {
 
     private void reportClock(long member, long... aheadMillis) {
         for (long ahead : aheadMillis) {
-            watch.compareClock(member, TimeUnit.MILLISECONDS.toNanos(100_000 + ahead), TimeUnit.SECONDS.toNanos(100));
+            now += TimeUnit.SECONDS.toNanos(1);
+            watch.compareClock(member, now + TimeUnit.MILLISECONDS.toNanos(ahead), now);
         }
+    }
+
+    @Test
+    void queuedReportsThatArriveTogetherCauseNoWarning() {
+        for (int secondsAgo = 11; secondsAgo >= 0; secondsAgo--) {
+            watch.compareClock(2, now - TimeUnit.SECONDS.toNanos(secondsAgo), now);
+        }
+        assertEquals(List.of(), warnings());
     }
 
     /** Returns the first part of each logged warning. */
