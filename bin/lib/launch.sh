@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # Functions that the launchers in bin source. $root is the project's folder, and $program the launcher's name for messages.
 
+DEFAULT_HEAP_SIZE=-XX:MaxRAMPercentage=60
+
 # hide_secrets SCRIPT [ARGUMENT…]: restarts SCRIPT with the secrets moved from its arguments into the environment, because every
 # user of the computer can read a program's arguments.
 hide_secrets() {
@@ -297,7 +299,8 @@ make_class_archive() (
   trap '[[ -z $node ]] || kill -9 "$node"; [[ -z $second ]] || kill -9 "$second" || :; wait; rm -rf "$folder"' EXIT
   trap 'exit 1' INT TERM HUP
   : >"$folder/out"
-  "$java" -XX:+UseSerialGC -Xlog:disable "-XX:$output=$folder/jsa" "$@" -p 0 -d "$folder/data" \
+  # The archive depends on the size of pointers, and so on the heap's size.
+  "$java" -XX:+UseG1GC "$DEFAULT_HEAP_SIZE" -Xlog:disable "-XX:$output=$folder/jsa" "$@" -p 0 -d "$folder/data" \
     </dev/null >"$folder/out" 2>&1 &
   node=$!
   end=$((SECONDS + 30))
@@ -371,22 +374,50 @@ copy_jars() {
   sync "$staging"/lib/* "$staging/lib" "$staging" && mv "$staging" "$1"
 }
 
+# Whether $java has the module that a server needs to start G1's cycles itself. A runtime image may lack it.
+can_pace_collections() {
+  local binary modules
+  binary=$(readlink -f "$(command -v "$java")")
+  modules=$(grep -s '^MODULES=' "${binary%/bin/java}/release") || return 0
+  [[ $modules =~ [\"\ ]jdk\.management[\"\ ] ]]
+}
+
+# Sets heap to the flags for the garbage collector and the heap's size, leaving out what the user has chosen.
+choose_heap_flags() {
+  local given="${HUCK_JVM:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  heap=()
+  # Only the memory that the data needs becomes resident, so several nodes can share a computer.
+  [[ $given =~ -Xmx|MaxHeapSize|MaxRAM ]] || heap+=("$DEFAULT_HEAP_SIZE")
+  if [[ $given =~ -XX:\+Use(Serial|Parallel|Z|Shenandoah|Epsilon)GC ]]; then
+    return 0
+  fi
+  # G1's pauses do not grow with the data if it collects the old generation in many short steps. An object that outlives two
+  # collections is data, and is not copied again.
+  heap+=(-XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:G1MixedGCCountTarget=256 -XX:MaxTenuringThreshold=1)
+  # The heap grows with the data, not with the load. The server starts most concurrent cycles itself (G1CollectionPacer).
+  if [[ ! $given =~ HeapFreeRatio|PeriodicGC ]] && can_pace_collections; then
+    heap+=(-XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=15
+      -XX:G1ReservePercent=5 -XX:G1HeapWastePercent=2 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=95)
+  fi
+  # A small young generation keeps pauses short and a node small. A heap below a gigabyte has one anyway.
+  if [[ ! $given =~ -Xmn|NewSize && (! $given =~ -Xmx|MaxHeapSize || $given =~ (-Xmx|MaxHeapSize=)([0-9]+[gGtT]|[0-9]{4,}[mM])) ]]; then
+    heap+=(-XX:G1HeapRegionSize=4m -XX:MaxNewSize=56m)
+    [[ $given =~ -Xms|InitialHeapSize|InitialRAM ]] || heap+=(-Xms96m)
+  fi
+}
+
 # run_server MODULE_PATH_ENTRY_POINT [ARGUMENT…]: replaces this shell by a node. Runs the main class of a module in $lib with JVM
-# flags that suit a node; HUCK_JVM replaces the optional flags. HUCK_JARS is a folder with more jars.
+# flags that suit a node; HUCK_JVM has more flags, which take precedence. HUCK_JARS is a folder with more jars.
 run_server() {
   local main=$1 version native node
   shift
   [[ ! -w ${CACHE_DIRECTORY:-} ]] || use_cached_jars
 
-  # SerialGC: it has the smallest footprint and cost per write, and several nodes may share a computer; for a state of
-  #   gigabytes, whose collection would take longer than an election timeout, set HUCK_JVM to a concurrent collector.
-  # Xms, MinHeapFreeRatio: a full collection pauses the node, and free heap makes such collections rare. Heap that
-  #   has not been used yet takes no physical memory.
-  # NewSize, MaxNewSize, NewRatio: most new objects belong to commands in flight, which should die before they are promoted. An
-  #   idle node needs only a small young generation.
   # -UsePerfData: the JVM's statistics file can stall every thread when its disk does.
   # Xlog: the JVM's own warnings go to standard error, not into standard output.
-  read -r -a flags <<<"${HUCK_JVM:--XX:+UseSerialGC -Xms96m -XX:NewSize=8m -XX:MaxNewSize=56m -XX:NewRatio=1 -XX:MinHeapFreeRatio=15 -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr}"
+  read -r -a flags <<<"${HUCK_JVM:--XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr}"
+  choose_heap_flags
+  flags=(${heap[@]+"${heap[@]}"} "${flags[@]}")
 
   # These apply whatever HUCK_JVM says. A node that freezes for too long loses its leadership, and allocating a command of hundreds
   # of megabytes may take a second.
@@ -394,7 +425,12 @@ run_server() {
   # GuaranteedSafepointInterval: the JVM does not stop all threads once a second, which would make them wait for an allocation. That
   #   is the default of newer versions.
   # AsyncDeflationInterval: an idle node does not wake up four times a second to look for unused monitors.
-  flags=(-XX:PretenureSizeThreshold=8m "${flags[@]}")
+  # FreqInlineSize, InlineSmallCode: the JIT compiler otherwise inlines the whole path of a command into a few huge
+  #   methods, and compiles them again for seconds whenever clients send another kind of command.
+  # Tier3DelayOn, Tier3DelayOff: a method that waits for the optimizing compiler runs without slow profiling.
+  # leakDetection: Netty records no stack traces for a sample of its buffers.
+  flags=(-XX:PretenureSizeThreshold=8m -XX:FreqInlineSize=80 -XX:InlineSmallCode=700 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0
+    -Dio.netty.leakDetection.level=disabled "${flags[@]}")
   version=$(java_version)
   if ((version >= 17 && version < 25)); then
     flags=(-XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:AsyncDeflationInterval=5000 "${flags[@]}")

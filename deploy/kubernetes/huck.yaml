@@ -46,7 +46,6 @@ spec:
             - {name: HUCK_AUTH, valueFrom: {secretKeyRef: {name: huck, key: auth}}}
             - {name: HUCK_PEER_SECRET, valueFrom: {secretKeyRef: {name: huck, key: peers}}}
             - {name: HUCK_HTTP_NAMES, value: "huck-clients.default.svc,huck-clients.default.svc.cluster.local"}
-            - {name: JAVA_TOOL_OPTIONS, value: "-XX:MaxRAMPercentage=50"}
           ports: [{name: huck, containerPort: 7481}]
           # There is no CPU limit, because a throttled leader misses its heartbeats.
           resources:

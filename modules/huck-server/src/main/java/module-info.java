@@ -6,6 +6,7 @@ module dev.huck.server {
     requires ch.qos.logback.classic;
     requires ch.qos.logback.core;
     requires info.picocli;
+    requires static jdk.management;
     requires static org.jspecify;
     // Netty is needed only to notify systemd, and is present if the transport is.
     requires static io.netty.buffer;

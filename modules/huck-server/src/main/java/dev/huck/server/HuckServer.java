@@ -183,6 +183,10 @@ public final class HuckServer {
      */
     public void run(String... arguments) {
         Runtime runtime = Runtime.getRuntime();
+        // A runtime image may lack the module.
+        if (ModuleLayer.boot().findModule("jdk.management").isPresent()) {
+            G1CollectionPacer.install();
+        }
         int code = new ServerRunner(this, ProcessEnvironment.variables(), System.out, System.err, Node::open)
                 .run(arguments);
         try {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -357,7 +358,26 @@ class LauncherScriptTest {
         int given = lines.indexOf("-Xmx1g");
         assertEquals("-XX:+UseG1GC", lines.get(given + 1));
         assertTrue(lines.indexOf("-XX:PretenureSizeThreshold=8m") < given, "the last of two flags counts");
-        assertFalse(run.out.contains("SerialGC"), run.out);
+        assertFalse(run.out.contains("UsePerfData"), run.out);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HUCK_JVM=, true, true, true",
+        "HUCK_JVM=-Xmx8g, true, true, false",
+        "HUCK_JVM=-Xmx8000m -XX:+UseG1GC, true, true, false",
+        "HUCK_JVM=-Xmx128m, true, false, false",
+        "HUCK_JVM=-XX:MaxHeapSize=67108864, true, false, false",
+        "HUCK_JVM=-XX:+UseZGC, false, false, true",
+        "JAVA_TOOL_OPTIONS=-XX:+UseSerialGC -XX:MaxRAMPercentage=50, false, false, false"
+    })
+    void heapFlagsFillInWhatTheUserHasNotChosen(String variable, boolean g1, boolean young, boolean size)
+            throws Exception {
+        String out =
+                run(folder, List.of("env", variable, root.resolve("bin/clone").toString())).out;
+        assertEquals(g1, out.contains("UseG1GC"), out);
+        assertEquals(young, out.contains("MaxNewSize"), out);
+        assertEquals(size, out.contains("MaxRAMPercentage=60"), out);
     }
 
     @Test
