@@ -61,9 +61,9 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest {
 
     /** Whether the cluster has a leader and all other nodes are voting followers. */
     public boolean hasLeaderAndAllVoters() throws IOException {
-        List<String> members = OneShotClient.call(nodes.get(0).address(), "RAFTPEERS");
-        return Collections.frequency(members, "Leader") == 1
-                && Collections.frequency(members, "Follower") == nodes.size() - 1;
+        List<String> members = OneShotClient.call(nodes.get(0).address(), "RAFT", "SERVER", "LIST");
+        // A member's fields say whether it is the leader and whether it is a voter.
+        return Collections.frequency(members, "true") == nodes.size() + 1;
     }
 
     /** Removes a node from the cluster and stops it. */

@@ -26,10 +26,7 @@ public final class ClusterBenchOptions {
             description = "the launcher of the nodes to measure (default: bin/clone of this project)")
     private Path clone = ProjectPaths.FOLDER.resolve(Path.of("bin", "clone"));
 
-    @Option(
-            names = "--node-jvm",
-            paramLabel = "FLAGS",
-            description = "JVM flags for the nodes that replace the launcher's")
+    @Option(names = "--node-jvm", paramLabel = "FLAGS", description = "JVM flags for the nodes, as in HUCK_JVM")
     private @Nullable String jvmFlags;
 
     /** The launcher of the nodes. */

@@ -22,16 +22,16 @@ public final class NodeLauncher {
      * Creates the launcher for all nodes of a run.
      *
      * @param program a launcher script, such as {@code bin/clone} of this or another checkout
-     * @param jvmFlags JVM flags that replace the script's own; null to keep the script's flags
+     * @param jvmFlags the value of HUCK_JVM; null for the script's defaults
      */
     public NodeLauncher(Path program, @Nullable String jvmFlags) {
         this.program = program.toAbsolutePath();
         this.jvmFlags = jvmFlags;
     }
 
-    /** Returns a launcher with these JVM flags, or this launcher if the user has set flags. */
-    public NodeLauncher withDefaultFlags(String flags) {
-        return jvmFlags == null ? new NodeLauncher(program, flags) : this;
+    /** Returns the launcher of the coordinator in the same checkout. */
+    public NodeLauncher coordinator() {
+        return new NodeLauncher(program.resolveSibling("coordinator"), jvmFlags);
     }
 
     /** Returns the folder that contains the launcher script. */

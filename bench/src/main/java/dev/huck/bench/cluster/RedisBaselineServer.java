@@ -1,6 +1,8 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import dev.huck.harness.RedisProcess;
 import java.io.IOException;
@@ -9,7 +11,10 @@ import java.util.List;
 
 /** A single redis-server with an append-only file. */
 public final class RedisBaselineServer implements ServerUnderTest {
-    private final RedisProcess process;
+    private final ChildProcesses children;
+    private final Path folder;
+    private final List<String> options;
+    private RedisProcess process;
 
     /**
      * Starts the redis-server process.
@@ -18,7 +23,9 @@ public final class RedisBaselineServer implements ServerUnderTest {
      * @param appendFsync when to sync the file: always, everysec, no
      */
     public RedisBaselineServer(ChildProcesses children, Path folder, String appendFsync) throws IOException {
-        List<String> options = List.of(
+        this.children = children;
+        this.folder = folder;
+        this.options = List.of(
                 "--appendonly",
                 "yes",
                 "--appendfsync",
@@ -27,6 +34,34 @@ public final class RedisBaselineServer implements ServerUnderTest {
                 "--auto-aof-rewrite-percentage",
                 "0");
         process = new RedisProcess(children, "redis-server", folder, BenchmarkHost.freePort(), options);
+    }
+
+    /** Lets the server rewrite its append-only file, as it does by default. */
+    public void enableRewrites() throws IOException {
+        OneShotClient.call(address(), "CONFIG", "SET", "auto-aof-rewrite-percentage", "100");
+    }
+
+    /** Waits until no child process rewrites the append-only file. */
+    public void awaitRewrite() throws IOException {
+        Await.retrying(
+                "end of the rewrite",
+                () -> OneShotClient.call(address(), "INFO", "persistence").contains("aof_rewrite_in_progress:0")
+                        ? this
+                        : null);
+    }
+
+    /** Starts a killed server again on another port, and waits until it has loaded its data. */
+    public void restart() throws IOException {
+        process = new RedisProcess(children, "redis-server", folder, BenchmarkHost.freePort(), options);
+    }
+
+    /** Whether the installed redis-server has {@code WAITAOF}, which Redis 7.2 added. */
+    public static boolean hasWaitAof() {
+        return !version().matches(".* v=([1-6]\\.|7\\.[01]\\.).*");
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     /** Returns the version of redis-server, or "unknown" if it is not on the PATH. */

@@ -48,6 +48,8 @@ public final class GenerateLoadCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = {
                 "set, get or mixed, which alternates between both (default: set);",
+                "set_waitaof, which ends each pipeline with WAITAOF 1 1 0; hset, zadd or xadd into one collection;"
+                        + " rate_limiter, a script;",
                 "key_put or http_put for the coordination service, etcd_put for etcd. With these, --pipeline is the number"
                         + " of clients that share a connection."
             })

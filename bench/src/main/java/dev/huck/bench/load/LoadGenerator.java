@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -52,10 +53,9 @@ public final class LoadGenerator implements AutoCloseable {
     /** Operations scheduled before this time belong to the warm-up. */
     private long measurementStart = Long.MAX_VALUE;
 
-    private LoadGenerator(LoadSpec load) throws IOException {
+    private LoadGenerator(LoadSpec load, LongSupplier keys) throws IOException {
         this.load = load;
-        SplittableRandom random = new SplittableRandom(1);
-        language = load.command().protocol(load.size(), () -> random.nextLong(load.keys()));
+        language = load.command().protocol(load.size(), load.pipeline(), keys);
         pacer = new ClosedLoopPacer(connections, selector, language, false, 0);
     }
 
@@ -66,8 +66,23 @@ public final class LoadGenerator implements AutoCloseable {
      * @throws IOException also if there were more than a few error replies, or no replies at all
      */
     public static LoadResult run(LoadSpec load, ResourceMonitor monitor) throws IOException {
-        try (LoadGenerator generator = new LoadGenerator(load)) {
+        SplittableRandom random = new SplittableRandom();
+        try (LoadGenerator generator = new LoadGenerator(load, () -> random.nextLong(load.keys()))) {
             return generator.run(monitor);
+        }
+    }
+
+    /**
+     * Sends a load's command once for each key, in random order and at full speed, however long that takes. The load's
+     * durations and rate are ignored.
+     */
+    public static LoadResult runForEachKey(LoadSpec load, ResourceMonitor monitor) throws IOException {
+        try (LoadGenerator generator = new LoadGenerator(load, new ShuffledKeyNumbers(load.keys()))) {
+            generator.connect();
+            monitor.begin();
+            generator.measurementStart = System.nanoTime();
+            generator.sendForEachKey(generator.language);
+            return generator.finish(generator.answered, monitor);
         }
     }
 
@@ -84,8 +99,11 @@ public final class LoadGenerator implements AutoCloseable {
         startPacer();
         long before = answered;
         pollUntil(measurementStart + nanos(load.seconds()));
+        return finish(answered - before, monitor);
+    }
+
+    private LoadResult finish(long operations, ResourceMonitor monitor) throws IOException {
         long end = System.nanoTime();
-        long operations = answered - before;
         if (operations == 0) {
             throw new IOException("no reply in " + load.seconds() + " s");
         }
@@ -122,7 +140,10 @@ public final class LoadGenerator implements AutoCloseable {
     /** Sets each key once. */
     private void fill() throws IOException {
         long[] next = new long[1];
-        RespSetGetProtocol each = new RespSetGetProtocol(LoadOperationMix.SET, load.size(), () -> next[0]++);
+        sendForEachKey(new RespSetGetProtocol(LoadOperationMix.SET, load.size(), () -> next[0]++));
+    }
+
+    private void sendForEachKey(LoadProtocol each) throws IOException {
         pacer = new ClosedLoopPacer(connections, selector, each, false, load.keys());
         long before = answered;
         lastAnswer = System.nanoTime();

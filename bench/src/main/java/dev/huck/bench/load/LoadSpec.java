@@ -42,6 +42,9 @@ public record LoadSpec(
         }
         require(connections > 0 && pipeline > 0 && keys > 0, "connections, pipeline and keys must be at least 1");
         require(size >= 0 && warmup >= 0 && rate >= 0, "size, warm-up and rate must not be negative");
+        require(
+                rate == 0 || command != LoadOperationMix.SET_WAITAOF,
+                "set_waitaof sends whole pipelines: omit the rate");
         require(seconds > 0, "the duration must be above 0");
     }
 

@@ -31,7 +31,11 @@ final class ProcessResourceMeter {
     ProcessResourceUsage usage(long operations) throws IOException {
         String status = Files.readString(Path.of("/proc", "" + process.pid(), "status"));
         return new ProcessResourceUsage(
-                process.pid(), micros() / operations, megabytes(status, "VmRSS"), megabytes(status, "RssAnon"));
+                process.pid(),
+                micros() / operations,
+                megabytes(status, "VmRSS"),
+                megabytes(status, "RssAnon"),
+                megabytes(status, "VmHWM"));
     }
 
     /** Returns the process's user plus system CPU time, which on Linux comes from {@code /proc/PID/stat}. */

@@ -6,5 +6,6 @@ package dev.huck.bench.load;
  * @param micros CPU time per operation
  * @param rssMb resident memory at the end, including mapped files
  * @param anonymousMb resident memory without mapped files
+ * @param peakRssMb the highest resident memory since the process started
  */
-public record ProcessResourceUsage(long pid, double micros, double rssMb, double anonymousMb) {}
+public record ProcessResourceUsage(long pid, double micros, double rssMb, double anonymousMb, double peakRssMb) {}

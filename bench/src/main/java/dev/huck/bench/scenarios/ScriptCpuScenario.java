@@ -4,6 +4,7 @@ import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ServerUnderTest;
 import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.ExternalPrograms;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
@@ -22,13 +23,7 @@ final class ScriptCpuScenario implements BenchmarkScenario {
     private record MeasuredScript(String name, double goal, String source) {}
 
     private static final List<MeasuredScript> SCRIPTS = List.of(
-            new MeasuredScript(
-                    "rate limiter",
-                    2,
-                    """
-                    local count = redis.call('INCR', KEYS[1])
-                    if count == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end
-                    return count <= tonumber(ARGV[2]) and 1 or 0"""),
+            new MeasuredScript("rate limiter", 2, LoadOperationMix.RATE_LIMITER_SCRIPT),
             new MeasuredScript(
                     "token bucket",
                     2,

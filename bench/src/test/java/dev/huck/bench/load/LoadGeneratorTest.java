@@ -1,15 +1,23 @@
 package dev.huck.bench.load;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.bench.load.protocol.ErrorReplyCounter;
 import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.bench.load.protocol.LoadProtocol;
+import dev.huck.bench.load.protocol.ProtocolReplyCounter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
@@ -30,6 +38,39 @@ class LoadGeneratorTest {
             assertEquals(0, result.errors());
             assertEquals(0, result.unanswered());
         }
+    }
+
+    @Test
+    void runForEachKeyWritesEveryKeyOnceInShuffledOrder() throws IOException {
+        List<String> keys = new CopyOnWriteArrayList<>();
+        try (FakeRespServer server = new FakeRespServer() {
+            @Override
+            String reply(List<String> command) {
+                keys.add(command.get(1));
+                return super.reply(command);
+            }
+        }) {
+            LoadSpec load =
+                    new LoadSpec(List.of(server.address()), 1, 16, LoadOperationMix.SET, 1, 1000, false, 0, 1, 0, null);
+            LoadGenerator.runForEachKey(load, new ResourceMonitor(List.of(), List.of()));
+        }
+        List<String> sorted =
+                IntStream.range(0, 1000).mapToObj("key:1:%012d"::formatted).toList();
+        assertNotEquals(sorted, keys);
+        assertEquals(sorted, keys.stream().sorted().toList());
+    }
+
+    @Test
+    void writesCountAsAnsweredOnlyWithTheirWaitAof() throws IOException {
+        LoadProtocol protocol = LoadOperationMix.SET_WAITAOF.protocol(1, 2, () -> 7);
+        ByteBuffer out = ByteBuffer.allocate(2 * protocol.maxRequestBytes());
+        protocol.writeNextRequest(out);
+        protocol.writeNextRequest(out);
+        String sent = new String(out.array(), 0, out.position(), US_ASCII);
+        assertTrue(sent.matches("(?s).*SET.*SET.*WAITAOF[^W]*"), sent);
+        ProtocolReplyCounter replies = protocol.newReplyCounter(new ErrorReplyCounter());
+        assertEquals(0, replies.count(US_ASCII.encode("+OK\r\n+OK\r\n")));
+        assertEquals(2, replies.count(US_ASCII.encode("*2\r\n:1\r\n:1\r\n")));
     }
 
     @Test

@@ -29,12 +29,16 @@ final class LoadRequestTemplate {
     }
 
     void put(ByteBuffer out, long key) {
-        long rest = key;
+        setNumber(key);
+        out.put(request);
+    }
+
+    void setNumber(long number) {
+        long rest = number;
         for (int i = first + digits - 1; i >= first; i--) {
             request[i] = (byte) ('0' + rest % 10);
             rest /= 10;
         }
-        out.put(request);
     }
 
     /** Returns a value of random letters, which is not trivially compressible. */

@@ -1,9 +1,11 @@
 package dev.huck.bench.scenarios.support;
 
+import dev.huck.bench.cluster.BenchmarkHost;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.cluster.RedisBaselineServer;
+import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.bench.load.ResourceUsage;
@@ -21,8 +23,6 @@ import java.util.stream.Stream;
 public final class BenchmarkScenarioContext {
     /** The factor by which {@code --quick} scales the duration of measurements. */
     private static final double QUICK_FRACTION = 0.2;
-
-    private static final String G1_FLAGS = "-XX:+UseG1GC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
 
     private final ChildProcesses children;
     private final NodeLauncher launcher;
@@ -59,14 +59,20 @@ public final class BenchmarkScenarioContext {
         return new BenchmarkedHuckCluster(children, launcher, nextServerFolder(), size, List.of(options));
     }
 
-    /**
-     * Starts three nodes for gigabytes of data, with a garbage collector whose pauses are shorter than an election
-     * timeout. Snapshots are disabled, because {@link #redis} does not rewrite its append-only file either.
-     */
-    public BenchmarkedHuckCluster largeCluster() throws IOException {
-        List<String> options = List.of("--snapshot-every", "1000gb");
-        return new BenchmarkedHuckCluster(
-                children, launcher.withDefaultFlags(G1_FLAGS), nextServerFolder(), 3, options);
+    /** Starts three nodes of the coordination service. */
+    public BenchmarkedHuckCluster coordinatorCluster() throws IOException {
+        NodeLauncher coordinator = launcher.coordinator();
+        coordinator.version(); // Builds the program, which may take longer than a node may take to start.
+        return new BenchmarkedHuckCluster(children, coordinator, nextServerFolder(), 3, List.of());
+    }
+
+    /** Skips the scenario unless the host has this much free memory. */
+    public void requireMemory(long bytes) throws IOException {
+        long available = BenchmarkHost.availableMb();
+        if (available < bytes >> 20) {
+            throw new ScenarioSkippedException(
+                    "the servers need %,d MB of memory, but only %,d are free".formatted(bytes >> 20, available));
+        }
     }
 
     /** Starts a single node without waiting for it to answer. */
@@ -79,6 +85,13 @@ public final class BenchmarkScenarioContext {
             throw new ScenarioSkippedException("there is no redis-server on the PATH");
         }
         return new RedisBaselineServer(children, nextServerFolder(), "always");
+    }
+
+    public ReplicatedRedisServers replicatedRedis() throws IOException {
+        if (!RedisBaselineServer.isInstalled() || !RedisBaselineServer.hasWaitAof()) {
+            throw new ScenarioSkippedException("WAITAOF needs a redis-server of version 7.2 or later on the PATH");
+        }
+        return new ReplicatedRedisServers(children, nextServerFolder());
     }
 
     /** Copies the nodes' logs, which explain a failure better than its message. */

@@ -44,6 +44,11 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
         Await.retrying("server that accepts " + keys + " keys", () -> run(server, true, FILL_RUN_SECONDS));
     }
 
+    /** Sets each key once, in random order, and measures that. */
+    public LoadResult setEachKey(ServerUnderTest server) throws IOException {
+        return LoadGenerator.runForEachKey(spec(server, false, FILL_RUN_SECONDS), server.resourceMonitor());
+    }
+
     /** Warms up a new server while its JVMs compile. */
     public void warmUp(ServerUnderTest server, double seconds) throws IOException {
         Await.retrying("server to warm up", () -> run(server, false, seconds));
@@ -65,7 +70,11 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
     }
 
     private LoadResult run(ServerUnderTest server, boolean fill, double seconds) throws IOException {
-        LoadSpec load = new LoadSpec(
+        return LoadGenerator.run(spec(server, fill, seconds), server.resourceMonitor());
+    }
+
+    private LoadSpec spec(ServerUnderTest server, boolean fill, double seconds) throws IOException {
+        return new LoadSpec(
                 List.of(server.address()),
                 connections,
                 pipeline,
@@ -77,6 +86,5 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
                 seconds,
                 rate,
                 null);
-        return LoadGenerator.run(load, server.resourceMonitor());
     }
 }
