@@ -121,7 +121,7 @@ final class RatisNode extends AbstractNode {
                 folder.name().store(),
                 machine.versions(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
-        SnapshotScheduler plan = 
+        SnapshotScheduler plan =
                 new SnapshotScheduler(() -> options.snapshotIntervalBytes(snapshots.newestBytes()), machine);
         this.founder = new ClusterInvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
         RatisComponents parts = new RatisComponents(machine, ratis, applier, changes, plan, agreed, founder);
