@@ -84,8 +84,13 @@ public final class RedisBaselineServer implements ServerUnderTest {
         return new ResourceMonitor(List.of(process.pid()), List.of());
     }
 
+    /** Kills the server and waits until it has ended. */
+    public void kill() {
+        process.kill();
+    }
+
     @Override
     public void close() {
-        process.kill();
+        kill();
     }
 }

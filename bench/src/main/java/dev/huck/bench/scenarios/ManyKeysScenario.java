@@ -52,7 +52,7 @@ final class ManyKeysScenario implements BenchmarkScenario {
             LoadResult overwritten = many.setEachKey(redis);
             double slowestMillis = other.stop().slowestMillis();
             redis.awaitRewrite();
-            redis.close();
+            redis.kill();
             long start = System.nanoTime();
             redis.restart();
             return new RedisFigures(written, overwritten, slowestMillis, secondsSince(start));

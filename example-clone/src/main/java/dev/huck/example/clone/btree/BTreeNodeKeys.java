@@ -102,7 +102,7 @@ final class BTreeNodeKeys {
         if (key.length >= Long.BYTES) {
             return from >= key.length
                     ? 0
-                    : (long) LONG.get(key, key.length - Long.BYTES) << 8 * (from + Long.BYTES - key.length);
+                    : (long) LONG.get(key, key.length - Long.BYTES) << (8 * (from + Long.BYTES - key.length));
         }
         long bytes = 0;
         for (int i = 0; i < Long.BYTES; i++) {

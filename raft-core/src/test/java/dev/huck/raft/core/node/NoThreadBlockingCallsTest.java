@@ -23,13 +23,14 @@ class NoThreadBlockingCallsTest {
             "CountDownLatch|BlockingQueue|BlockingDeque|CyclicBarrier|Semaphore"
                     + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
     /**
-     * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing a
-     * large file or retrying a bad sector; the code that runs on the thread that closes a node; and the thread that
+     * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing or
+     * deleting a large file or retrying a bad sector; the code that runs on the thread that closes a node; and the thread that
      * only lends its stack to the state machine thread.
      */
     private static final Set<String> EXEMPT_FILES = Set.of(
             "TaskQueueThread.java",
             "FileSystemDisk.java",
+            "LargeFileDeleter.java",
             "FileReads.java",
             "AbstractNode.java",
             "LargeStackThread.java");

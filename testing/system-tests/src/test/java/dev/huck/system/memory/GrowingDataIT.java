@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Ports;
 import dev.huck.harness.RespTestClient;
+import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class GrowingDataIT {
     private static final int KEYS = 4_000;
-    private static final byte[] VALUE = new byte[100_000];
-    private static final long DATA_BYTES = (long) KEYS * VALUE.length;
+    private static final String VALUE = "v".repeat(100_000);
+    private static final long DATA_BYTES = (long) KEYS * VALUE.length();
     private static final int OVERWRITES = 5;
 
     @Test

@@ -77,6 +77,7 @@ class SnapshotLoadingTest {
     private static String logOfTwoReports(CommandProcessingFixture node, long skewNanos) {
         for (int i = 0; i < 2; i++) {
             node.machines.onDigestMessage(new DigestReport(2, 0, 0, node.wall - skewNanos), "127.0.0.1:7482");
+            node.wall += TimeUnit.SECONDS.toNanos(1);
         }
         node.wall += TimeUnit.MINUTES.toNanos(1);
         Logger logger = (Logger) LoggerFactory.getLogger("dev.huck.raft.core.server.divergence.ClockSkewMonitor");
