@@ -107,6 +107,8 @@ final class RatisNode extends AbstractNode {
         this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
         this.members = new RatisClusterAdmin(host, folder, snapshots);
+        clients.acceptClientsWhileLoading(
+                this, folder.name().id(), folder.name().store());
         this.machine = clients.open(
                 replication, members, new NoOpStateDigestChannel(folder.name().store()));
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
@@ -143,7 +145,7 @@ final class RatisNode extends AbstractNode {
             throw e;
         }
         machine.start(ratis.lastIndex());
-        host.transport().start(this);
+        clients.start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
         EventThread stage = host.environment().newThread("absences");
         stage.execute(
@@ -190,7 +192,7 @@ final class RatisNode extends AbstractNode {
 
     @Override
     public boolean leads() {
-        return replication.isLeader();
+        return !clients.isStarting() && replication.isLeader();
     }
 
     @Override
@@ -202,7 +204,7 @@ final class RatisNode extends AbstractNode {
 
     @Override
     public CompletionStage<Void> shutdown() {
-        end(null);
+        clients.runWhenStarted(() -> end(null));
         return closed();
     }
 

@@ -61,6 +61,18 @@ public interface Session {
     }
 
     /**
+     * Whether a command must wait because the node is still starting. The transport then holds back the command and
+     * the client's later commands, and asks again a little later. {@link #submit} rejects such a command with
+     * {@code LOADING}.
+     *
+     * @param command a command of the engine or of the transport; it is not executed
+     * @return false by default
+     */
+    default boolean mustWaitForStartup(Command command) {
+        return false;
+    }
+
+    /**
      * Whether a command of the engine has the flag {@code while_full}. For transports that admit administrators beyond
      * the connection limit, so that they can diagnose the overload and close connections. Their permissions are checked
      * as usual.

@@ -67,7 +67,13 @@ public abstract class AbstractNode implements Node, Gateway {
 
     protected abstract ClientServingComponents clients();
 
+    /** Returns the engine's cluster. Not called while the node is starting. */
     protected abstract ClusterAdmin cluster();
+
+    private ClusterAdmin currentCluster() {
+        NodeStatus starting = clients().runner().startupStatus();
+        return starting == null ? cluster() : new StartingClusterAdmin(starting, host());
+    }
 
     /**
      * Starts a graceful shutdown: transfers leadership, finishes the commands in progress, and stops. Does not wait for
@@ -146,49 +152,50 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public NodeStatus status() {
-        return cluster().status();
+        return currentCluster().status();
     }
 
     @Override
     public Map<String, Long> metrics() {
-        return cluster().metrics();
+        return currentCluster().metrics();
     }
 
     @Override
     public List<Metric> measurements() {
-        return new MetricsCatalog(host().metrics(), cluster(), clients().counters(), host().transport()).read(health());
+        return new MetricsCatalog(host().metrics(), currentCluster(), clients().counters(), host().transport())
+                .read(health());
     }
 
     @Override
     public Health health() {
-        return ReadinessCheck.of(cluster(), clients().runner());
+        return ReadinessCheck.of(currentCluster(), clients().runner());
     }
 
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {
-        return checked(cluster().changeMembers(change));
+        return checked(currentCluster().changeMembers(change));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return checked(cluster().transferLeadership(""));
+        return checked(currentCluster().transferLeadership(""));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(String idOrAddress) {
         return idOrAddress.isEmpty()
                 ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
-                : checked(cluster().transferLeadership(idOrAddress));
+                : checked(currentCluster().transferLeadership(idOrAddress));
     }
 
     @Override
     public CompletionStage<Long> snapshot() {
-        return DeadlockCheckedFuture.of(cluster().snapshot(), clients().runner()::isOnEngineThread);
+        return DeadlockCheckedFuture.of(currentCluster().snapshot(), clients().runner()::isOnEngineThread);
     }
 
     @Override
     public CompletionStage<Void> shrinkLog() {
-        return checked(cluster().shrinkLog());
+        return checked(currentCluster().shrinkLog());
     }
 
     /** Returns a copy of a stage that the event loop completes; the event loop itself can't wait for the copy. */

@@ -4,7 +4,9 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ReplicatedMachine;
@@ -16,6 +18,7 @@ import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -24,6 +27,7 @@ import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
     // node.
     private @Nullable ServerWiring wiring;
+
+    private Consumer<StateMachineRunner> boot = StateMachineRunner::boot;
 
     /**
      * Creates a service that serves no clients until {@link #open} is called.
@@ -55,6 +61,46 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         this.snapshots = snapshots;
     }
 
+    /**
+     * Makes {@link #open} start the transport before it loads a large snapshot, so that operators see the progress.
+     *
+     * @param gateway the node; it must not use its engine while it {@linkplain #isStarting is starting}
+     */
+    public void acceptClientsWhileLoading(Gateway gateway, String nodeId, long storeId) {
+        NodeStatus status = NodeStatusReports.startupStatus(nodeId, storeId);
+        boot = runner -> runner.boot(status, () -> host.transport().start(gateway));
+    }
+
+    /** Whether the transport has been started, but {@link #start} has not been called yet. Thread-safe. */
+    public boolean isStarting() {
+        return runner().isStarting();
+    }
+
+    /** Starts serving all commands, once the engine exists. */
+    public void start(Gateway gateway) {
+        if (isStarting()) {
+            runner().finishStartup();
+        } else {
+            host.transport().start(gateway);
+        }
+    }
+
+    /** Runs a task at once, or after {@link #start} if the node {@linkplain #isStarting is starting}. Thread-safe. */
+    public void runWhenStarted(Runnable task) {
+        if (isStarting()) {
+            runner().execute(task);
+        } else {
+            task.run();
+        }
+    }
+
+    /** A starting node that has loaded its snapshot reports that as complete until it has also read its log. */
+    private @Nullable Progress loadingProgress() {
+        Progress loading = snapshots.loading();
+        long bytes = snapshots.newestBytes();
+        return loading == null && isStarting() ? new Progress(bytes, bytes, 0, 0) : loading;
+    }
+
     private void addProgressGauges(String prefix, Supplier<@Nullable Progress> current) {
         host.metrics().addGauge(prefix + "_done_bytes", () -> {
             Progress progress = current.get();
@@ -68,7 +114,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
 
     @Override
     public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel mail) {
-        addProgressGauges("snapshot_loading", snapshots::loading);
+        addProgressGauges("snapshot_loading", this::loadingProgress);
         addProgressGauges("snapshot_receiving", snapshots::receiving);
         NodeEnvironment environment = host.environment();
         ClientCounters counters = new ClientCounters(environment.nanoTime(), host.transport()::statistics);
@@ -84,8 +130,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         ServerWiring opened =
                 new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters);
         commands.check(opened.context().machine());
-        opened.runner().boot();
         wiring = opened;
+        boot.accept(opened.runner());
         return opened.runner();
     }
 

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -137,6 +138,7 @@ public final class RaftNode extends AbstractNode {
         this.record = record;
         this.host = ProcessResources.of(environment, options, Objects.requireNonNull(opened.transport));
         this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
+        clients.acceptClientsWhileLoading(this, record.nodeId(), record.storeId());
         this.loop = new RaftEventLoop(
                 host,
                 Objects.requireNonNull(opened.file),
@@ -147,7 +149,7 @@ public final class RaftNode extends AbstractNode {
     }
 
     private void start() {
-        host.transport().start(this);
+        clients.start(this);
         loop.start();
         host.start(loop::publishEvent);
     }
@@ -169,12 +171,13 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public void received(byte[] frame) {
-        loop.received(frame, sender -> {});
+        received(frame, sender -> {});
     }
 
     @Override
     public boolean received(byte[] frame, Consumer<String> sender) {
-        return loop.received(frame, sender);
+        // A starting node drops frames. Its peers repeat them, as for a node that is down.
+        return clients.isStarting() || loop.received(frame, sender);
     }
 
     @Override
@@ -184,7 +187,7 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public boolean leads() {
-        return loop.cluster().status().role() == Role.LEADER;
+        return status().role() == Role.LEADER;
     }
 
     /** Returns the consensus core, for tests that run the node on one thread. */
@@ -215,23 +218,27 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public CompletionStage<Optional<MemberReport>> report(String address) {
-        return checked(loop.cluster().report(address));
+        return clients.isStarting()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : checked(loop.cluster().report(address));
     }
 
     @Override
     public List<PastEvent> pastEvents() {
-        return loop.cluster().pastEvents();
+        return clients.isStarting() ? List.of() : loop.cluster().pastEvents();
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return checked(loop.cluster().transferLeadership());
+        return clients.isStarting()
+                ? super.transferLeadership()
+                : checked(loop.cluster().transferLeadership());
     }
 
     @Override
     public CompletionStage<Void> shutdown() {
         if (closing.compareAndSet(false, true)) {
-            loop.shutDownGracefully(this::stop);
+            clients.runWhenStarted(() -> loop.shutDownGracefully(this::stop));
         }
         return closed();
     }

@@ -109,6 +109,11 @@ public final class RespDispatcher {
         return session.writes(command);
     }
 
+    /** Whether a command must wait until the node has started. */
+    boolean mustWaitForStartup(Command command) {
+        return session.mustWaitForStartup(command);
+    }
+
     /** Whether the client is authenticated and may send commands. */
     boolean isLoggedIn() {
         return session.isLoggedIn();

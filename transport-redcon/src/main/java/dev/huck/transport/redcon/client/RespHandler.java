@@ -38,6 +38,9 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     /** How often to check whether a half-closed client is still connected. */
     private static final long HALF_CLOSED_POLL_MILLIS = 100;
 
+    /** How often to check whether the node has started, for a command that waits for that. */
+    private static final long STARTUP_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final RespDispatcher dispatcher;
     private final RespConnection connection;
     private final ClientRegistry clients;
@@ -59,7 +62,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<ByteBuf> deferredInput = new ArrayDeque<>();
 
     private int deferredBytes;
-    /** The command that waits for the end of {@code CLIENT PAUSE}; null for none. */
+    /** The command that waits for the end of {@code CLIENT PAUSE} or of the startup; null for none. */
     private @Nullable Command held;
 
     private boolean inputEnded;
@@ -185,9 +188,11 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Holds back a command, and all input after it, if {@code CLIENT PAUSE} applies to the command. */
+    /** Holds back a command, and all input after it, while {@code CLIENT PAUSE} or the startup delays it. */
     private boolean holdIfPaused(ChannelHandlerContext context, Command command) {
-        long left = clients.pause().remainingNanos(dispatcher, command);
+        long left = dispatcher.mustWaitForStartup(command)
+                ? STARTUP_POLL_NANOS
+                : clients.pause().remainingNanos(dispatcher, command);
         if (left <= 0) {
             return false;
         }

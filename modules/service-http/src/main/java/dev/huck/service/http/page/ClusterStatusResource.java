@@ -95,10 +95,12 @@ final class ClusterStatusResource implements Resource {
                 "changing",
                 status.configuration().joint() || status.configuration().planned());
         if (status.members().isEmpty()) {
-            // A joining node learns the members from the snapshot, so no member's report shows the transfer.
+            // A joining or starting node learns the members from the snapshot, so no report shows its progress.
             Map<String, Long> metrics = request.node().metrics();
-            for (String name : List.of("snapshot_receiving_done_bytes", "snapshot_receiving_size_bytes")) {
-                json.writeNumberField(name, metrics.getOrDefault(name, 0L));
+            for (String task : List.of("snapshot_receiving", "snapshot_loading")) {
+                for (String name : List.of(task + "_done_bytes", task + "_size_bytes")) {
+                    json.writeNumberField(name, metrics.getOrDefault(name, 0L));
+                }
             }
         }
         json.writeArrayFieldStart("members");

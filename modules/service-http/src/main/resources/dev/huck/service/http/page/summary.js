@@ -31,7 +31,9 @@ function headline(cluster, name) {
   const { members, present, voters, candidates, leaderMember, term } = cluster;
   const silent = members.filter((member) => member.isSilent).map((member) => name(member.address));
   const inTerm = `Term ${count(term)}`;
-  if (snapshotProgress(cluster)) return ['This node is joining a cluster', `It is ${snapshotProgress(cluster)}.`];
+  // A node has no term until it has read its log, which it does after loading its own snapshot.
+  const activity = cluster.snapshot_loading_size_bytes && !term ? 'starting' : 'joining a cluster';
+  if (snapshotProgress(cluster)) return [`This node is ${activity}`, `It is ${snapshotProgress(cluster)}.`];
   if (!members.length) return ['This node belongs to no cluster yet', 'Add this node on the status page of a cluster’s leader.'];
   const absent = silent.length
     ? `${silent.join(' and ')} ${silent.length === 1 ? 'is' : 'are'} not responding`

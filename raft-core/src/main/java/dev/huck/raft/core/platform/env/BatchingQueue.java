@@ -51,6 +51,17 @@ public final class BatchingQueue<T> {
         }
     }
 
+    /** Keeps all items in the queue until {@link #resume}. Only allowed before the first item is added. */
+    public void suspend() {
+        scheduled.set(true);
+    }
+
+    /** Ends {@link #suspend}. May be called by any thread. */
+    public void resume() {
+        scheduled.set(false);
+        wake();
+    }
+
     /** Removes and returns the next item, if any. Only for the consumer thread. */
     @Nullable
     public T poll() {

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.monitor;
 
+import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
@@ -26,6 +27,12 @@ import java.util.concurrent.TimeUnit;
 /** Builds the node's status, statistics and metrics from one {@link RaftStatusView}. */
 public final class NodeStatusReports {
     private NodeStatusReports() {}
+
+    /** Returns the status of a node that has not read its log yet, and so knows no term, index or member. */
+    public static NodeStatus startupStatus(String nodeId, long storeId) {
+        ConfigurationInfo none = Configuration.EMPTY.describe(0);
+        return new NodeStatus(nodeId, storeId, 0, Role.FOLLOWER, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
+    }
 
     public static NodeStatus status(
             RaftStatusView view, NodeRecord record, PeerMessenger peers, long applied, boolean stopped) {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
@@ -81,6 +82,9 @@ import org.slf4j.LoggerFactory;
  * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write.
  */
 public final class StateMachineRunner implements ReplicatedMachine {
+    /** The error for a request that can't wait until the node has started. */
+    public static final String STARTING_ERROR = "LOADING this node is loading its snapshot; nothing was done";
+
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final int MAX_TASKS_PER_BATCH = 4096;
 
@@ -137,6 +141,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     // The following fields are read by other threads.
     private volatile long appliedIndex;
+
+    private volatile @Nullable NodeStatus startupStatus;
     /** The state machine's command version in use; 0 until all entries that were in the log at startup are applied. */
     private volatile int versionInUse;
 
@@ -314,6 +320,45 @@ public final class StateMachineRunner implements ReplicatedMachine {
             throw new HuckException.StartFailed(
                     "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
         }
+    }
+
+    /**
+     * Like {@link #boot()}, but lets clients watch the loading of a large snapshot. The node then
+     * {@linkplain #isStarting is starting} until {@link #finishStartup}.
+     *
+     * @param status the node's status meanwhile
+     * @param acceptClients called at most once, as soon as the snapshot's ACL users are in force
+     */
+    public void boot(NodeStatus status, Runnable acceptClients) {
+        state.onLargeRestore(table -> {
+            users.applied(0, table); // Not the snapshot's index, as the rest of the file may be corrupt.
+            if (!isStarting()) {
+                inbox.suspend();
+                startupStatus = status;
+                acceptClients.run();
+            }
+        });
+        boot();
+        state.onLargeRestore(table -> {});
+    }
+
+    /**
+     * Whether clients are connected before the engine exists. Meanwhile the state machine thread runs no task, and
+     * neither the replicator nor the cluster may be called. Thread-safe.
+     */
+    public boolean isStarting() {
+        return startupStatus != null;
+    }
+
+    /** Returns the node's status while the node {@linkplain #isStarting is starting}; otherwise null. Thread-safe. */
+    public @Nullable NodeStatus startupStatus() {
+        return startupStatus;
+    }
+
+    /** Lets the waiting commands and tasks run. Only allowed while the node {@linkplain #isStarting is starting}. */
+    public void finishStartup() {
+        startupStatus = null;
+        inbox.resume();
     }
 
     @Override

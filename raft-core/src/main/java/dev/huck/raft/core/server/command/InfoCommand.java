@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,14 +78,19 @@ final class InfoCommand {
     /** Answers on the state machine thread, or on the connection's thread while a snapshot is being loaded. */
     void answer(ClientHandler client, Command command) {
         Progress loading = snapshotStore.loading();
-        if (loading == null || client.isBusy()) {
-            client.answerOnMachineThread(reply -> reply.verbatim(text(command, client, null)), command);
+        NodeStatus starting = client.runner().startupStatus();
+        if ((loading == null && starting == null) || client.isBusy()) {
+            client.answerOnMachineThread(
+                    reply -> reply.verbatim(text(command, wantsCommands -> sections(client, wantsCommands))), command);
         } else {
-            client.answer(reply -> reply.verbatim(text(command, client, loading)), command);
+            client.answer(
+                    reply -> reply.verbatim(text(command, ignored -> sectionsWhileLoading(client, loading, starting))),
+                    command);
         }
     }
 
-    private String text(Command command, ClientHandler client, @Nullable Progress loading) {
+    /** Formats the requested sections. The argument of {@code source} is whether command statistics are requested. */
+    private static String text(Command command, Function<Boolean, Map<String, Map<String, String>>> source) {
         Set<String> wanted = new HashSet<>();
         for (int i = 0; i < command.count(); i++) {
             wanted.add(command.string(i).toLowerCase(Locale.ROOT));
@@ -93,8 +99,7 @@ final class InfoCommand {
         boolean isDefault = wanted.isEmpty() || wanted.contains("default");
         StringBuilder text = new StringBuilder();
         boolean wantsCommands = all || wanted.contains("commandstats") || wanted.contains("latencystats");
-        Map<String, Map<String, String>> sections =
-                loading == null ? sections(client, wantsCommands) : sectionsWhileLoading(client, loading);
+        Map<String, Map<String, String>> sections = source.apply(wantsCommands);
         sections.forEach((title, lines) -> {
             if (all || (isDefault && !ON_REQUEST.contains(title)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
@@ -105,26 +110,47 @@ final class InfoCommand {
         return text.toString();
     }
 
-    /** Returns the sections that need nothing from the state machine thread. */
-    private Map<String, Map<String, String>> sectionsWhileLoading(ClientHandler client, Progress loading) {
-        NodeStatus status = cluster.status();
+    /**
+     * Returns the sections that need nothing from the state machine thread.
+     *
+     * @param loading null if a starting node has loaded its snapshot, and reads its log
+     * @param starting the status of a starting node, whose cluster can't be asked yet; otherwise null
+     */
+    private Map<String, Map<String, String>> sectionsWhileLoading(
+            ClientHandler client, @Nullable Progress loading, @Nullable NodeStatus starting) {
+        NodeStatus status = starting == null ? cluster.status() : starting;
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         sections.put("Server", lines(line -> server(status, client, line)));
         sections.put("Memory", lines(this::memory));
         sections.put("Persistence", lines(line -> {
-            long elapsedNanos = env.nanoTime() - loading.startedAt();
             line.accept("loading", 1);
+            if (loading == null) {
+                return;
+            }
+            long elapsedNanos = env.nanoTime() - loading.startedAt();
             line.accept("loading_start_time", (env.wallNanos() - elapsedNanos) / 1_000_000_000L);
             line.accept("loading_total_bytes", loading.total());
             line.accept("loading_loaded_bytes", loading.done());
             line.accept("loading_loaded_perc", percent(loading));
             line.accept("loading_eta_seconds", loading.remainingSeconds());
         }));
-        sections.put("Replication", lines(this::replication));
+        sections.put("Replication", starting == null ? lines(this::replication) : lines(this::replicationAtStartup));
         sections.put("CPU", lines(InfoStatistics::cpu));
         sections.put("Cluster", lines(this::clusterMode));
-        sections.put("Raft", lines(line -> raft(status, line)));
+        if (starting == null) {
+            sections.put("Raft", lines(line -> raft(status, line)));
+        }
         return sections;
+    }
+
+    private void replicationAtStartup(BiConsumer<String, Object> line) {
+        line.accept("role", options.standalone() ? "master" : "slave");
+        if (!options.standalone()) {
+            line.accept("master_host", "");
+            line.accept("master_port", 0);
+            line.accept("master_link_status", "down");
+        }
+        line.accept("connected_slaves", 0);
     }
 
     private static String percent(Progress progress) {

@@ -67,6 +67,10 @@ public final class ReadinessCheck {
 
     /** Runs all health checks. */
     public static Health of(ClusterAdmin cluster, StateMachineRunner runner) {
+        if (runner.isStarting()) {
+            String detail = runner.isLoadingSnapshot() ? "is loading a snapshot" : "waits for the log to be read";
+            return new Health(List.of(new Check("node", true, "runs"), new Check("machine", false, detail)));
+        }
         NodeStatus status = cluster.status();
         boolean stopped = status.role() == Role.SHUTDOWN;
         boolean runs = !stopped && !cluster.isStopping();

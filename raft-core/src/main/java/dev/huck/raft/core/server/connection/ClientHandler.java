@@ -141,6 +141,10 @@ public final class ClientHandler
     }
 
     private void submit(Command command, CommandLookup lookup, ReadOptions options) {
+        if (mustWaitForStartup(command)) {
+            error(StateMachineRunner.STARTING_ERROR);
+            return;
+        }
         String refusal = refusal(command, lookup);
         if (refusal != null) {
             refuse(command, lookup, refusal);
@@ -302,6 +306,18 @@ public final class ClientHandler
             return context.machine().commands().specs().isEmpty();
         }
         return spec.flags().contains("write") || spec.flags().contains("may_replicate");
+    }
+
+    /** {@code PING} waits too, because tools take its reply as the sign that the node has started. */
+    @Override
+    public boolean mustWaitForStartup(Command command) {
+        return runner.isStarting()
+                && switch (command.name()) {
+                    case "info", "auth", "hello", "select", "quit" -> false;
+                    case "client" -> command.count() == 0 || !(command.is(0, "setname") || command.is(0, "setinfo"));
+                    case "raft" -> command.count() == 0 || !command.is(0, "ready");
+                    default -> true;
+                };
     }
 
     @Override

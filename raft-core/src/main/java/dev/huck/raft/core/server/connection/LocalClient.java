@@ -10,6 +10,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
@@ -43,6 +44,9 @@ public final class LocalClient implements InternalClient {
     private final Queue<CompletableFuture<Answer>> pendingAnswers = new ArrayDeque<>();
     /** The completions of replies that the sending thread has written. Guarded by the lock. */
     private final List<Runnable> completions = new ArrayList<>();
+
+    /** The submissions that wait until the node has started. Guarded by the lock. */
+    private final List<Runnable> awaitingStartup = new ArrayList<>();
 
     private final String remote;
     private final ClientHandler commands;
@@ -199,23 +203,50 @@ public final class LocalClient implements InternalClient {
         List<Runnable> now = new ArrayList<>();
         lock.lock();
         try {
-            if (closed || !reading) {
+            if (closed || !reading || awaitingStartup.size() >= ConnectionBackpressure.MAX_OPERATIONS) {
                 Answer refused = closed ? CLOSED : BUSY;
                 now.add(() -> answer.complete(refused));
             } else {
                 synchronized (pendingAnswers) {
                     pendingAnswers.add(answer);
                 }
-                task.run();
-                commands.flush();
-                now.addAll(completions);
-                completions.clear();
+                if (awaitingStartup.isEmpty() && !runner.isStarting()) {
+                    run(task, now);
+                } else {
+                    awaitingStartup.add(task);
+                    if (awaitingStartup.size() == 1) {
+                        runner.execute(this::submitAfterStartup);
+                    }
+                }
             }
         } finally {
             lock.unlock();
         }
         now.forEach(Runnable::run);
         return answer;
+    }
+
+    /** Runs a submission, and collects the completions that must run once the lock is released. */
+    private void run(Runnable task, List<Runnable> afterUnlock) {
+        task.run();
+        commands.flush();
+        afterUnlock.addAll(completions);
+        completions.clear();
+    }
+
+    /** Runs on the state machine thread, which runs no task until the node has started. */
+    private void submitAfterStartup() {
+        List<Runnable> now = new ArrayList<>();
+        lock.lock();
+        try {
+            if (!closed) {
+                awaitingStartup.forEach(task -> run(task, now));
+            }
+            awaitingStartup.clear();
+        } finally {
+            lock.unlock();
+        }
+        runner.runCallback(() -> now.forEach(Runnable::run));
     }
 
     @Override

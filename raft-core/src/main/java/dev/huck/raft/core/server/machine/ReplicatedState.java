@@ -14,6 +14,7 @@ import dev.huck.raft.core.server.session.SessionTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private volatile int epoch;
     private volatile @Nullable String outOfServiceError;
     private volatile boolean allSupportBlocking = true;
+    private Consumer<AclUserTable> largeRestoreListener = users -> {};
     private long index;
     private long term;
     private long stamp;
@@ -138,6 +140,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Sets the receiver of the writes that reads {@linkplain ReadContext#propose propose}. */
     public void proposeTo(BiConsumer<Duration, Supplier<Command>> proposals) {
         readPoint.proposals = proposals;
+    }
+
+    /** Sets the listener that gets the ACL users of a large snapshot, before the state machine reads the rest. */
+    public void onLargeRestore(Consumer<AclUserTable> listener) {
+        largeRestoreListener = listener;
     }
 
     @Override
@@ -302,6 +309,9 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
             try {
                 snapshots.restore(info, in -> {
                     restored[0] = ReplicatedClientState.read(in);
+                    if (info.length() >= LARGE_SNAPSHOT_BYTES) {
+                        largeRestoreListener.accept(restored[0].users().get());
+                    }
                     fresh.restore(in);
                 });
             } catch (CorruptSnapshotException e) {

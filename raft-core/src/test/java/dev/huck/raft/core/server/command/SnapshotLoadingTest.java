@@ -17,6 +17,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -113,6 +114,32 @@ class SnapshotLoadingTest {
         node.machines.restore(position);
         node.manualThread.run();
         assertEquals(List.of("released", "not ready"), seen);
+    }
+
+    @Test
+    void startingNodeRunsNoCommandOrTaskUntilItHasStarted() throws IOException {
+        CommandProcessingFixture node = new CommandProcessingFixture(
+                new MemoryDisk(), () -> new RestoreObserver(new AtomicReference<>(() -> {})));
+        node.snapshots.save(new LogPosition(5, 1), Configuration.EMPTY, 0, 0, out -> {
+            new ReplicatedClientState().capture().writeTo(out);
+            out.write(new byte[8 << 20]);
+        });
+        List<String> seen = new ArrayList<>();
+        node.machines.boot(node.loop.status(), () -> seen.add("accepting"));
+        node.machines.execute(() -> seen.add("task"));
+        try (LocalClient local = new LocalClient(node.context, node.machines)) {
+            for (String word : List.of("first", "second")) {
+                var unused = local.send("echo", word).thenAccept(result -> seen.add(result.asString()));
+            }
+            assertTrue(node.connect().send("echo early").received().contains("LOADING"));
+            assertTrue(node.connect().send("info").received().contains("loading:1"));
+            node.manualThread.run();
+            assertEquals(List.of("accepting"), seen);
+
+            node.machines.finishStartup();
+            node.manualThread.run();
+            assertEquals(List.of("accepting", "task", "first", "second"), seen);
+        }
     }
 
     private static final class RestoreObserver implements Machine {

@@ -1,0 +1,60 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.replica.monitor.NodeStatusReports;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Stands in for the engine's cluster while the node loads its snapshot at startup. Rejects all administration. */
+record StartingClusterAdmin(NodeStatus status, ProcessResources host) implements ClusterAdmin {
+    @Override
+    public Map<String, Long> metrics() {
+        return NodeStatusReports.metrics(status, host);
+    }
+
+    @Override
+    public Map<String, String> stats() {
+        return NodeStatusReports.stats(status, host, Map.of());
+    }
+
+    @Override
+    public boolean isUnresponsive(long member) {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        return rejected();
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(String idOrAddress) {
+        return rejected();
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot() {
+        return rejected();
+    }
+
+    @Override
+    public CompletionStage<Void> shrinkLog() {
+        return rejected();
+    }
+
+    @Override
+    public CompletionStage<List<Map.Entry<String, String>>> peers() {
+        return rejected();
+    }
+
+    private static <T> CompletionStage<T> rejected() {
+        return CompletableFuture.failedFuture(new HuckException.Rejected(StateMachineRunner.STARTING_ERROR));
+    }
+}
