@@ -35,6 +35,8 @@ module dev.huck.raft.core {
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.monitor to
             dev.huck.raft.testkit;
+    exports dev.huck.raft.core.server.machine to
+            dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.wire to
             dev.huck.raft.testkit;
 

@@ -41,7 +41,7 @@ public interface DiskState extends Closeable {
     void commit(CommitPoint point) throws IOException;
 
     /**
-     * Discards all changes since the last commit. Called after a command has failed halfway.
+     * Discards the changes since the last commit, if there are any: for example after a command has failed halfway.
      *
      * @throws IOException if the store failed
      */

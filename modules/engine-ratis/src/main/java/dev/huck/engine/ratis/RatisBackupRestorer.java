@@ -1,5 +1,6 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogPosition;
@@ -35,12 +36,12 @@ final class RatisBackupRestorer {
      * @param machines creates state machines; one is used to check that the backup is readable before anything is
      *     written
      */
-    static void restore(Path path, SnapshotStore to, Supplier<? extends Machine> machines) throws IOException {
+    static void restore(Path path, SnapshotStore to, MachineSource machines) throws IOException {
         BackupSource source = new BackupSource(path);
         try (Disk.File file = source.open()) {
             BackupFile backup = source.check(file);
             SnapshotInfo info = backup.info();
-            Machine machine = machines.get();
+            Machine machine = machines.getEmpty();
             source.loadIntoMachine(backup, machine);
             // A restore is the only time at which all members are known to support newer versions.
             Configuration old = info.configuration();
@@ -71,14 +72,16 @@ final class RatisBackupRestorer {
      * Returns the first command to apply after a backup was restored; empty if this node's newest snapshot is not a
      * restored backup.
      */
-    static Optional<Command> firstCommand(SnapshotStore snapshots, Supplier<? extends Machine> machines)
+    static Optional<Command> firstCommand(SnapshotStore snapshots, MachineSource machines)
             throws IOException {
         SnapshotInfo newest = snapshots.newest();
         if (newest == null || newest.position().term() != 0) {
             return Optional.empty();
         }
         Machine machine = machines.get();
-        snapshots.restore(newest, in -> BackupSource.load(in, machine));
+        if (machines.disk() == null) {
+            snapshots.restore(newest, in -> BackupSource.load(in, machine));
+        }
         return machine.afterBackup();
     }
 }

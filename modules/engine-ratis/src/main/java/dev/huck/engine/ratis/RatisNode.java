@@ -1,5 +1,6 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
@@ -83,8 +84,9 @@ final class RatisNode extends AbstractNode {
             Options options,
             ProductionEnvironment environment,
             Transport transport,
-            Supplier<? extends Machine> machines)
+            Supplier<? extends Machine> supplier)
             throws IOException {
+        MachineSource machines = MachineSource.open(supplier, environment);
         this.options = options;
         String address = advertisedAddress(options, transport);
         long store = environment.random().nextLong() | 1;

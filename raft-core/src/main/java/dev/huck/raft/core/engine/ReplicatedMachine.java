@@ -106,6 +106,15 @@ public interface ReplicatedMachine {
     void takeSnapshot();
 
     /**
+     * Like {@link #takeSnapshot}, but only so that the log can be compacted: a state on disk is committed, and its
+     * snapshot is a marker without data.
+     */
+    void persistState();
+
+    /** Whether the state is on disk. Thread-safe. */
+    boolean isOnDisk();
+
+    /**
      * Restores the state machine from the newest snapshot, which a leader has sent.
      *
      * @param position the last entry that the snapshot covers

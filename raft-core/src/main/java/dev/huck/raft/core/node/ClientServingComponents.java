@@ -1,5 +1,6 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientServingComponents implements ReplicatedMachineFactory {
     private final ProcessResources host;
-    private final Supplier<? extends Machine> machines;
+    private final MachineSource machines;
     private final SnapshotStore snapshots;
     private final Runnable shutdown;
     // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
@@ -54,7 +55,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @param shutdown starts stopping the node, without waiting for the end
      */
     public ClientServingComponents(
-            ProcessResources host, Supplier<? extends Machine> machines, SnapshotStore snapshots, Runnable shutdown) {
+            ProcessResources host, MachineSource machines, SnapshotStore snapshots, Runnable shutdown) {
         this.shutdown = shutdown;
         this.host = host;
         this.machines = machines;

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberReport;
@@ -53,14 +55,20 @@ public final class RaftNode extends AbstractNode {
     /**
      * Opens the data directory, recovers the node's state and starts the node.
      *
-     * @param machines creates new state machine instances
+     * @param supplier creates new state machine instances
      * @return the running node
      */
-    public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> machines) {
+    public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> supplier) {
         OpenedResources opened = new OpenedResources();
         try {
             opened.transport = environment.openTransport();
             String address = advertisedAddress(options, opened.transport);
+            MachineSource machines = MachineSource.open(supplier, environment);
+            opened.machines = machines;
+            DiskStateKeeper state = machines.disk();
+            if (state != null && !environment.disk().list("").contains("node")) {
+                state.requireNoState();
+            }
             BackupRestorer.restoreIfRequested(environment, options, address, machines);
             opened.file = NodeFile.open(environment.disk());
             // The log is opened before anything is written, so that a missing log store leaves the directory unchanged.
@@ -74,6 +82,10 @@ public final class RaftNode extends AbstractNode {
                     SnapshotStore.open(environment.disk(), options.snapshotsKept(), environment::nanoTime);
             NodeRecord record =
                     NodeStartup.loadOrCreateIdentity(environment, options, opened.file, before, opened.log, address);
+            if (state != null) {
+                boolean isEmpty = opened.log.store().last().index() == 0 && snapshots.newest() == null;
+                state.recover(snapshots, isEmpty && !record.founded());
+            }
             record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
             record = NodeStartup.createClusterIfNew(
                     record,
@@ -109,7 +121,11 @@ public final class RaftNode extends AbstractNode {
         @Nullable
         StartupLogRecovery log;
 
+        @Nullable
+        MachineSource machines;
+
         void close() {
+            close(machines);
             close(transport);
             close(log);
             close(file);
@@ -130,7 +146,7 @@ public final class RaftNode extends AbstractNode {
     private RaftNode(
             NodeEnvironment environment,
             Options options,
-            Supplier<? extends Machine> machines,
+            MachineSource machines,
             OpenedResources opened,
             NodeRecord record,
             SnapshotStore snapshots)

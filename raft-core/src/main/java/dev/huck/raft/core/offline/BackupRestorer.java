@@ -1,5 +1,6 @@
 package dev.huck.raft.core.offline;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
@@ -65,7 +66,7 @@ public final class BackupRestorer {
      * @throws IOException if the disk failed
      */
     public static void restoreIfRequested(
-            NodeEnvironment environment, Options options, String address, Supplier<? extends Machine> machines)
+            NodeEnvironment environment, Options options, String address, MachineSource machines)
             throws IOException {
         Path path = options.restore().orElse(null);
         if (path == null) {
@@ -85,13 +86,13 @@ public final class BackupRestorer {
         }
     }
 
-    private void restoreInto(NodeFile node, String address, Supplier<? extends Machine> machines) throws IOException {
+    private void restoreInto(NodeFile node, String address, MachineSource machines) throws IOException {
         Disk disk = environment.disk();
         try (Disk.File file = source.open();
                 SnapshotStore snapshots = SnapshotStore.open(disk, Integer.MAX_VALUE)) {
             BackupFile backup = source.check(file);
             SnapshotInfo info = backup.info();
-            Optional<Command> first = source.loadIntoMachine(backup, machines.get());
+            Optional<Command> first = source.loadIntoMachine(backup, machines.getEmpty());
             boolean interrupted = origin().equals(id(info));
             if (!interrupted && !snapshots.all().isEmpty()) {
                 throw source.refused("the directory " + options.directory() + " is not empty: choose another");

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.offline;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -52,7 +53,7 @@ public final class ForcedClusterMarker {
             StartupLogRecovery log,
             SnapshotStore snapshots,
             long storeId,
-            Supplier<? extends Machine> machines)
+            MachineSource machines)
             throws IOException {
         Disk disk = environment.disk();
         if (!disk.list("").contains(NAME)) {
@@ -61,6 +62,13 @@ public final class ForcedClusterMarker {
         LogEntry forced = lastEntry(log.store())
                 .filter(entry -> namesOnlyMember(entry, storeId))
                 .orElse(null);
+        SnapshotInfo newest = snapshots.newest();
+        if (forced != null && newest != null && newest.position().index() >= forced.index()) {
+            throw new HuckException.StartFailed(
+                    "ERR the state on disk has entries up to " + newest.position().index()
+                            + ", which is more than the log had: run huck-log force-config once more",
+                    null);
+        }
         Command first = forced == null
                 ? null
                 : loadNewestSnapshot(snapshots, machines).afterBackup().orElse(null);
@@ -91,7 +99,10 @@ public final class ForcedClusterMarker {
     }
 
     /** Returns a state machine that has loaded the newest intact snapshot; an empty one if there is no snapshot. */
-    private static Machine loadNewestSnapshot(SnapshotStore snapshots, Supplier<? extends Machine> machines) {
+    private static Machine loadNewestSnapshot(SnapshotStore snapshots, MachineSource machines) {
+        if (machines.disk() != null) {
+            return machines.get();
+        }
         for (SnapshotInfo info : snapshots.all()) {
             Machine machine = machines.get();
             try {

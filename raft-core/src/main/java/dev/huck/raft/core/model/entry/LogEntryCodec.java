@@ -209,6 +209,20 @@ public final class LogEntryCodec {
     }
 
     /**
+     * Returns the length that a payload has without compression.
+     *
+     * @param payload of any type
+     * @return the length in bytes
+     */
+    public static long uncompressedLength(byte[] payload) {
+        int start = HEADER + 4;
+        boolean isCompressed = type(payload) == COMMANDS
+                && payload.length > start + Integer.BYTES
+                && payload[start] == EntryCommandReader.COMPRESSED;
+        return isCompressed ? start + (long) ByteBuffer.wrap(payload).getInt(start + 1) : payload.length;
+    }
+
+    /**
      * Decodes the commands of an entry, without their session tags; their arguments are slices of the payload.
      *
      * @param payload of type {@link #COMMANDS}

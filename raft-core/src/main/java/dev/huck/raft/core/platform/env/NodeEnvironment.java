@@ -7,6 +7,7 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -74,6 +75,16 @@ public interface NodeEnvironment extends AutoCloseable {
 
     /** @return the node's directory */
     Disk disk();
+
+    /**
+     * Creates the folder for a state on disk, if it is missing.
+     *
+     * @return the folder
+     * @throws IOException if it can't be created
+     */
+    default Path stateFolder() throws IOException {
+        throw new IOException("this environment has no folder for a state on disk");
+    }
 
     /**
      * @return a meter for disk space; empty if there is no disk that can become full

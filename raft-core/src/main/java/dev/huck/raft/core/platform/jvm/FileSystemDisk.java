@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * process. Files are created readable by their owner only, where the file system supports that.
  */
 public final class FileSystemDisk implements Disk, AutoCloseable {
+    /** The folder of a state on disk. */
+    public static final String STATE_FOLDER = "state";
+
     private static final String PART = "[A-Za-z0-9_-][A-Za-z0-9._-]*";
     private static final Pattern FOLDER = Pattern.compile("|" + PART);
     private static final Pattern FILE = Pattern.compile("(" + PART + "/)?" + PART);
@@ -46,7 +49,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             "remnant");
     /** Matches the files that a node or a repair may create, to recognise a directory that another program uses. */
     private static final Pattern NODE_FILE_PATTERN =
-            Pattern.compile("LOCK|(node|log|remnant|snapshots|users|pledge)([.].*)?");
+            Pattern.compile("LOCK|(node|log|remnant|snapshots|state|users|pledge)([.].*)?");
     /** The file in whose first line another engine writes its name, to mark the directory as its own. */
     private static final String ENGINE_MARKER_FILE = "engine";
     /** File systems create this folder in their root directory. */
@@ -174,6 +177,16 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             Files.createDirectories(folder, ownerOnly(directory, "rwx------"));
         }
         return new ChannelFile(path, openFile(path));
+    }
+
+    /** Durably creates a folder that only the owner can read, unless it exists, and returns its path. */
+    Path createFolder(String name) throws IOException {
+        Path path = folder(name);
+        if (!Files.isDirectory(path)) {
+            Files.createDirectory(path, ownerOnly(directory, "rwx------"));
+        }
+        forceFolder("");
+        return path;
     }
 
     static FileChannel openFile(Path path) throws IOException {

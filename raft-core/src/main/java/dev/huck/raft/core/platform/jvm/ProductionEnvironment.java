@@ -126,6 +126,11 @@ public final class ProductionEnvironment implements NodeEnvironment {
     }
 
     @Override
+    public Path stateFolder() throws IOException {
+        return disk.createFolder(FileSystemDisk.STATE_FOLDER);
+    }
+
+    @Override
     public Optional<DiskSpace.DiskSpaceMeter> space() {
         return Optional.of(this::measure);
     }

@@ -47,6 +47,10 @@ public final class BackupFile {
     private static BackupFile check(Disk.File file, String name, long length) throws IOException {
         SnapshotInputStream in = new SnapshotInputStream(file, name, length);
         in.verifyRest();
+        if (in.header().isMarker()) {
+            throw new CorruptSnapshotException(
+                    name, "it only marks a commit of a state on disk, and has no data; RAFT SNAPSHOT NOW writes a backup");
+        }
         return new BackupFile(file, SnapshotStore.info(in.header(), length, name));
     }
 

@@ -17,10 +17,12 @@ import java.util.zip.CRC32C;
  * @param configuration the configuration at that entry
  * @param stamp the replicated time at that entry
  * @param digest the digest of all entries applied up to that entry
+ * @param isMarker whether the file has no data, because the state is on disk; such a file has format 2
  */
-record SnapshotHeader(LogPosition position, Configuration configuration, long stamp, long digest) {
+record SnapshotHeader(LogPosition position, Configuration configuration, long stamp, long digest, boolean isMarker) {
     private static final long MAGIC = 0x4855434b534e4150L; // "HUCKSNAP"
     private static final int FORMAT = 1;
+    private static final int MARKER_FORMAT = 2;
     private static final int MAGIC_FORMAT_LENGTH = 8 + 4 + 4;
     private static final int FIXED = MAGIC_FORMAT_LENGTH + 8 + 8 + 8 + 8;
     private static final int CHECKSUM = 4;
@@ -30,7 +32,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
     byte[] encode() {
         byte[] encoded = ConfigurationCodec.encode(configuration);
         ByteBuffer out = ByteBuffer.allocate(FIXED + encoded.length + CHECKSUM);
-        out.putLong(MAGIC).putInt(FORMAT).putInt(encoded.length);
+        out.putLong(MAGIC).putInt(isMarker ? MARKER_FORMAT : FORMAT).putInt(encoded.length);
         out.putLong(position.index())
                 .putLong(position.term())
                 .putLong(stamp)
@@ -69,9 +71,9 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
         if (ByteBuffer.wrap(whole).getInt(whole.length - CHECKSUM) != checksum(whole)) {
             throw new CorruptSnapshotException(name, "wrong checksum of its header");
         }
-        if (format != FORMAT) {
+        if (format != FORMAT && format != MARKER_FORMAT) {
             throw new IOException(
-                    "snapshot file " + name + " has format " + format + "; this version of Huck reads " + FORMAT);
+                    "snapshot file " + name + " has format " + format + "; this version of Huck reads up to " + MARKER_FORMAT);
         }
         return whole;
     }
@@ -90,7 +92,8 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
             LogPosition position = new LogPosition(in.getLong(), in.getLong());
             long stamp = in.getLong();
             long digest = in.getLong();
-            return new SnapshotHeader(position, ConfigurationCodec.decode(in), stamp, digest);
+            boolean isMarker = in.getInt(Long.BYTES) == MARKER_FORMAT;
+            return new SnapshotHeader(position, ConfigurationCodec.decode(in), stamp, digest, isMarker);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
             // The checksum is correct, so this is not damage: a newer version wrote the header, or there is a bug.
             throw new IOException("the header of snapshot file " + name + " can't be read: " + e.getMessage(), e);

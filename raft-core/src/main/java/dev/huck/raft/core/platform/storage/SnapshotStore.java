@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * too. Until then the previous snapshots stay, so a crash at any point leaves a state to start from. A snapshot found
  * at startup counts once its name has been written and synced again.
  *
+ * <p><b>Markers.</b> For a state on disk, most snapshots are markers: files without data, which say that the state was
+ * committed at their position. A marker is never sent or restored. A full snapshot at the same position replaces it.
+ *
  * <p><b>Threading.</b> {@link #save} may be called by one thread at a time, and so may {@link #receive} and
  * {@link #restore}; the threads may differ. The other methods are thread-safe.
  *
@@ -68,6 +71,8 @@ public final class SnapshotStore implements AutoCloseable {
     private volatile List<SnapshotInfo> published = List.of();
     /** The snapshots from which chunks were read for sending since the newest snapshot was published. */
     private final Set<LogPosition> sending = new HashSet<>();
+    /** The size of the largest snapshot that was being sent when the newest snapshot was published. */
+    private volatile long sendingBytes;
     /** The unfinished verifications of snapshots that are being sent. */
     private final Map<SnapshotInfo, SnapshotInputStream> verifiers = new ConcurrentHashMap<>();
     /** Snapshots that are no longer published, and whose files are not deleted yet. */
@@ -97,9 +102,16 @@ public final class SnapshotStore implements AutoCloseable {
      * @param length of the whole file in bytes
      * @param name of the file, with its folder
      * @param digest the digest of all entries applied up to that entry
+     * @param isMarker whether the file has no data, because the state is on disk
      */
     public record SnapshotInfo(
-            LogPosition position, Configuration configuration, long stamp, long length, String name, long digest) {}
+            LogPosition position,
+            Configuration configuration,
+            long stamp,
+            long length,
+            String name,
+            long digest,
+            boolean isMarker) {}
 
     /**
      * A chunk of a published snapshot.
@@ -233,7 +245,7 @@ public final class SnapshotStore implements AutoCloseable {
 
     static SnapshotInfo info(SnapshotHeader header, long length, String name) {
         return new SnapshotInfo(
-                header.position(), header.configuration(), header.stamp(), length, name, header.digest());
+                header.position(), header.configuration(), header.stamp(), length, name, header.digest(), header.isMarker());
     }
 
     static String name(LogPosition position) {
@@ -256,10 +268,18 @@ public final class SnapshotStore implements AutoCloseable {
         return all.isEmpty() ? null : all.get(0);
     }
 
-    /** Returns the size of the newest snapshot, or 0 if there is none. Thread-safe. */
+    /** Returns the newest snapshot that is not a marker; null if there is none. */
+    public @Nullable SnapshotInfo newestWithData() {
+        return published.stream().filter(info -> !info.isMarker()).findFirst().orElse(null);
+    }
+
+    /**
+     * Returns the size of the newest snapshot, or 0 if there is none. For a marker, returns the size of the snapshot
+     * that is being sent, because its receiver needs the log that is written meanwhile. Thread-safe.
+     */
     public long newestBytes() {
         SnapshotInfo newest = newest();
-        return newest == null ? 0 : newest.length();
+        return newest == null ? 0 : newest.isMarker() ? sendingBytes : newest.length();
     }
 
     /** Returns the progress of {@link #restore} in bytes; null unless a snapshot is being restored. */
@@ -297,14 +317,23 @@ public final class SnapshotStore implements AutoCloseable {
     public SnapshotInfo save(
             LogPosition position, Configuration configuration, long stamp, long digest, Snapshot snapshot)
             throws IOException {
+        return save(new SnapshotHeader(position, configuration, stamp, digest, false), snapshot);
+    }
+
+    /** Like {@link #save}, but publishes a marker. The state must be durable at the position. */
+    public SnapshotInfo saveMarker(LogPosition position, Configuration configuration, long stamp, long digest)
+            throws IOException {
+        return save(new SnapshotHeader(position, configuration, stamp, digest, true), out -> {});
+    }
+
+    private SnapshotInfo save(SnapshotHeader header, Snapshot snapshot) throws IOException {
         checkUsable();
         SnapshotInfo newest = newest();
-        if (newest != null && newest.position().index() >= position.index()) {
+        if (newest != null && newest.position().index() >= header.position().index() && !replaces(header, newest)) {
             return newest;
         }
         boolean done = false;
         try {
-            SnapshotHeader header = new SnapshotHeader(position, configuration, stamp, digest);
             long length = write(header, snapshot);
             SnapshotInfo info = publish(SAVED, header, length);
             done = true;
@@ -315,6 +344,10 @@ public final class SnapshotStore implements AutoCloseable {
             }
             deleteObsolete();
         }
+    }
+
+    private static boolean replaces(SnapshotHeader header, SnapshotInfo existing) {
+        return existing.isMarker() && !header.isMarker() && existing.position().equals(header.position());
     }
 
     private long write(SnapshotHeader header, Snapshot snapshot) throws IOException {
@@ -339,6 +372,10 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws IOException if the state rejected the data, the file is gone, or reading failed
      */
     public void restore(SnapshotInfo info, SnapshotRestorer target) throws IOException {
+        if (info.isMarker()) {
+            throw new IOException(info.name() + " has no data, because the program that wrote it keeps its state on"
+                    + " disk: start that program, or move the data with a backup");
+        }
         loading.begin(info.length());
         try (Disk.File file = openPublished(info)) {
             SnapshotInputStream in = checked(file, info);
@@ -377,7 +414,7 @@ public final class SnapshotStore implements AutoCloseable {
      * @param wanted the snapshot; if it no longer exists, the newest is read from its beginning
      * @param offset where the chunk begins; if outside the file, its beginning
      * @param maxBytes the longest chunk; at least 1
-     * @return null if there is no snapshot
+     * @return null if there is no snapshot, or only a marker
      * @throws CorruptSnapshotException if the file is damaged; it is set aside, and a new snapshot should be taken
      * @throws IOException if reading failed
      */
@@ -391,11 +428,11 @@ public final class SnapshotStore implements AutoCloseable {
         long from;
         synchronized (this) {
             info = find(wanted);
-            from = info != null && offset > 0 && offset < info.length() ? offset : 0;
-            if (info == null) {
+            from = info != null && !info.isMarker() && offset > 0 && offset < info.length() ? offset : 0;
+            if (info == null || info.isMarker()) {
                 info = newest();
             }
-            if (info == null) {
+            if (info == null || info.isMarker()) {
                 return null;
             }
             sending.add(info.position());
@@ -527,7 +564,7 @@ public final class SnapshotStore implements AutoCloseable {
     private synchronized SnapshotInfo publish(String temporary, SnapshotHeader header, long length) throws IOException {
         checkUsable();
         SnapshotInfo there = find(header.position());
-        if (there != null) {
+        if (there != null && !replaces(header, there)) {
             deleteQuietly(temporary); // This node saved the same snapshot itself while receiving it.
             return there;
         }
@@ -551,6 +588,7 @@ public final class SnapshotStore implements AutoCloseable {
 
     private synchronized void add(SnapshotInfo info) {
         List<SnapshotInfo> all = new ArrayList<>(published);
+        all.removeIf(marker -> marker.name().equals(info.name()));
         all.add(info);
         all.sort(NEWEST_FIRST);
         List<SnapshotInfo> keep = new ArrayList<>(all.subList(0, Math.min(retainCount, all.size())));
@@ -558,6 +596,11 @@ public final class SnapshotStore implements AutoCloseable {
         all.stream()
                 .filter(old -> !keep.contains(old) && sending.contains(old.position()))
                 .forEach(keep::add);
+        sendingBytes = all.stream()
+                .filter(old -> sending.contains(old.position()))
+                .mapToLong(SnapshotInfo::length)
+                .max()
+                .orElse(0);
         sending.clear();
         published = List.copyOf(keep);
         all.removeAll(keep);

@@ -151,7 +151,8 @@ final class RaftGroupComponents {
                     null);
         }
         raft.protocolMax(versions.protocolMax());
-        raft.snapshotsFromMembers(options.snapshotsFromMembers());
+        // A state on disk is written out on demand, and only the node that writes it keeps its log meanwhile.
+        raft.snapshotsFromMembers(options.snapshotsFromMembers() && !machine.isOnDisk());
         this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;
         Durability level = raft.configuration().settings().durability();
         this.writer = new LogWriter(environment, log.store(), file, record, mailbox::post, failed, metrics);

@@ -41,7 +41,13 @@ final class SnapshotCoordinator {
 
     private final Options options;
 
+    /** The reads of peers that wait until a state on disk has been written out. */
+    private final List<RaftEffect.ReadSnapshotChunk> pendingReads = new ArrayList<>();
+
     private boolean capturing;
+    /** Whether the snapshot that is being taken is only a marker. */
+    private boolean isCapturingMarker;
+
     private long intervalBytes;
 
     SnapshotCoordinator(
@@ -79,12 +85,27 @@ final class SnapshotCoordinator {
         }
     }
 
-    /** Starts a snapshot unless one is being taken. Called only on the event-loop thread. */
+    /** Starts a snapshot for compaction, unless one is being taken. Called only on the event-loop thread. */
     void capture() {
         if (!capturing) {
             capturing = true;
+            isCapturingMarker = machine.isOnDisk();
+            machine.persistState();
+        }
+    }
+
+    /** Starts a snapshot with data if a request or a peer waits for one, unless a snapshot is being taken. */
+    private void captureIfAwaited() {
+        if (!capturing && !(pendingRequests.isEmpty() && pendingReads.isEmpty())) {
+            capturing = true;
+            isCapturingMarker = false;
             machine.takeSnapshot();
         }
+    }
+
+    private boolean isNewestMarker() {
+        SnapshotInfo newest = files.newest();
+        return newest != null && newest.isMarker();
     }
 
     /**
@@ -92,11 +113,11 @@ final class SnapshotCoordinator {
      * thread.
      */
     void request(LogPosition newest, CompletableFuture<Long> future) {
-        if (!capturing && machine.appliedIndex() <= newest.index()) {
+        if (!capturing && machine.appliedIndex() <= newest.index() && !isNewestMarker()) {
             future.completeExceptionally(new HuckException.Rejected("ERR Nothing new to snapshot"));
         } else {
             pendingRequests.add(future);
-            capture();
+            captureIfAwaited();
         }
     }
 
@@ -104,8 +125,14 @@ final class SnapshotCoordinator {
     void saved(LogPosition position) {
         capturing = false;
         updateInterval();
+        if (isCapturingMarker) {
+            captureIfAwaited();
+            return;
+        }
         pendingRequests.forEach(future -> future.complete(position.index()));
         pendingRequests.clear();
+        pendingReads.forEach(this::read);
+        pendingReads.clear();
     }
 
     /** Fails the pending snapshot requests. Called only on the event-loop thread. */
@@ -113,6 +140,8 @@ final class SnapshotCoordinator {
         capturing = false;
         pendingRequests.forEach(future -> future.completeExceptionally(new HuckException.Rejected("ERR " + reason)));
         pendingRequests.clear();
+        pendingReads.forEach(this::refuse);
+        pendingReads.clear();
     }
 
     void read(RaftEffect.ReadSnapshotChunk read) {
@@ -127,6 +156,13 @@ final class SnapshotCoordinator {
     private void readNow(RaftEffect.ReadSnapshotChunk read) {
         try {
             SnapshotStore.SnapshotChunk chunk = files.read(read.position(), read.offset(), chunkBytes);
+            if (chunk == null && machine.isOnDisk()) {
+                loop.accept(() -> {
+                    pendingReads.add(read);
+                    captureIfAwaited();
+                });
+                return;
+            }
             if (chunk == null) {
                 events.accept(emptyChunk(read));
                 return;

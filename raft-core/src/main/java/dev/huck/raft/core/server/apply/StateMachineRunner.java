@@ -41,6 +41,7 @@ import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
@@ -197,6 +198,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.pubSub = shared.pubSub();
         this.snapshotStore = files;
         this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator, env::nanoTime);
+        DiskStateKeeper disk = state.disk();
+        if (disk != null) {
+            disk.onFailure(this::stopAfterStoreFailure);
+        }
         WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
                 env, thread, inbox::post, state, executor, replicator, options.forward(), clients::openInternal);
@@ -292,6 +297,14 @@ public final class StateMachineRunner implements ReplicatedMachine {
         // An engine that neither redirects nor forwards writes proposes them on every node.
         this.heap = new OutOfMemoryWriteGuard(
                 shared.heap(), state, () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));
+    }
+
+    /** A failed store may have lost its open transaction, so it serves no further read. */
+    private void stopAfterStoreFailure(HuckException failure) {
+        state.takeOutOfService("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
+        thread.execute(() -> {
+            throw failure;
+        });
     }
 
     private void failBlocked(QueuedClientCommand write, String error) {
@@ -573,6 +586,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
             for (int i = 0; i < committed.size(); i++) {
                 entries.apply(committed.get(i), operations.get(i));
                 keyTracker.sendInvalidations();
+                if (isOnDisk() && committed.get(i).index() == state.index() && maySave()) {
+                    snapshots.commitIfDue(committed.get(i), options.snapshotEveryBytes() / 2);
+                }
             }
         });
     }
@@ -599,10 +615,28 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void takeSnapshot() {
+        save(snapshots::capture);
+    }
+
+    @Override
+    public void persistState() {
+        save(snapshots::persist);
+    }
+
+    @Override
+    public boolean isOnDisk() {
+        return state.disk() != null;
+    }
+
+    private boolean maySave() {
+        return state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index());
+    }
+
+    private void save(Runnable saver) {
         inbox.post(() -> {
-            if (state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index())) {
+            if (maySave()) {
                 stepPolicies.forgetThrough(state.index());
-                snapshots.capture();
+                saver.run();
             } else {
                 replicator.snapshotAbandoned("the machine is being rebuilt");
             }
@@ -713,6 +747,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.post(() -> thread.execute(() -> {
             thread.close();
             clients.closeInProcess();
+            DiskStateKeeper disk = state.disk();
+            if (disk != null) {
+                disk.close();
+            }
             after.run();
         }));
     }

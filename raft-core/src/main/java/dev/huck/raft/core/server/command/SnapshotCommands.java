@@ -67,7 +67,7 @@ final class SnapshotCommands {
                 CommandSpec.of("raft|snapshot|list", Arity.arity(2))
                         .help("Returns this node's snapshots, the newest first."),
                 BuiltInCommandHandler.answer((command, reply) -> {
-                    List<SnapshotInfo> all = files.all();
+                    List<SnapshotInfo> all = withData();
                     reply.array(all.size());
                     all.forEach(info -> describe(info, reply));
                 }));
@@ -115,7 +115,7 @@ final class SnapshotCommands {
 
     /** Returns the time of the newest snapshot, or of the node's start if there is none. */
     long lastSaveSeconds() {
-        SnapshotInfo newest = files.newest();
+        SnapshotInfo newest = files.newestWithData();
         return newest == null ? startedSeconds : newest.stamp() / 1_000_000_000L;
     }
 
@@ -148,7 +148,7 @@ final class SnapshotCommands {
     /** Requests a snapshot. A failure is ignored if the newest snapshot already covers the given index. */
     private CompletionStage<SnapshotInfo> take(long applied) {
         return cluster.snapshot().handle((index, failure) -> {
-            SnapshotInfo newest = files.newest();
+            SnapshotInfo newest = files.newestWithData();
             if (newest == null || (failure != null && !covers(newest, applied))) {
                 throw failure instanceof CompletionException wrapped
                         ? wrapped
@@ -175,8 +175,12 @@ final class SnapshotCommands {
         UhahaClusterCommands.write(shown, reply);
     }
 
+    private List<SnapshotInfo> withData() {
+        return files.all().stream().filter(info -> !info.isMarker()).toList();
+    }
+
     private SnapshotInfo find(String id) {
-        for (SnapshotInfo info : files.all()) {
+        for (SnapshotInfo info : withData()) {
             if (id(info).equals(id)) {
                 return info;
             }

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
@@ -44,7 +45,7 @@ public final class ServerWiring implements ConnectedClients {
      */
     public ServerWiring(
             ProcessResources host,
-            Supplier<? extends Machine> machines,
+            MachineSource machines,
             SnapshotStore snapshots,
             Replicator replicator,
             ClusterAdmin cluster,

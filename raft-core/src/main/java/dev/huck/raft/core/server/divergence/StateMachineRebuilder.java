@@ -161,7 +161,7 @@ public final class StateMachineRebuilder {
             return;
         }
         try {
-            state.discardSnapshotsFrom(rebuildBeforeIndex, 0);
+            state.prepareRebuildBefore(rebuildBeforeIndex);
             state.restoreNewest();
         } catch (Throwable e) {
             LOG.error("can't rebuild the machine from its snapshot; retrying later", e);

@@ -30,7 +30,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** The old state is released before a snapshot of this size is restored, as the heap may not hold both states. */
     private static final long LARGE_SNAPSHOT_BYTES = 8L << 20;
 
-    private final Supplier<? extends Machine> machines;
+    private final MachineSource machines;
     private final SnapshotStore snapshots;
     private final CurrentReadContext readPoint;
     private volatile Machine machine;
@@ -127,7 +127,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * @param ownClock this node's wall clock
      */
     public ReplicatedState(
-            Supplier<? extends Machine> machines,
+            MachineSource machines,
             SnapshotStore snapshots,
             LongSupplier leaderClock,
             LongSupplier ownClock) {
@@ -284,11 +284,16 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * exists. Corrupt snapshot files are set aside. An intact file that the state machine rejects is kept, because the
      * fault may lie with this version of the application.
      *
-     * @return the restored snapshot; null if no snapshot exists
+     * <p>A state on disk keeps its instance, and returns to its last commit unless a snapshot is newer.
+     *
      * @throws IOException if the state machine or the disk failed; the current instance must not serve any more
      */
-    @Nullable
-    public SnapshotInfo restoreNewest() throws IOException {
+    public void restoreNewest() throws IOException {
+        DiskStateKeeper disk = machines.disk();
+        if (disk != null) {
+            install(machine, disk.load(snapshots));
+            return;
+        }
         while (true) {
             SnapshotInfo info = snapshots.newest();
             if (info != null && info.length() >= LARGE_SNAPSHOT_BYTES) {
@@ -301,9 +306,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                         "ERR the supplier returned the same machine twice: it must create a new one each time", null);
             }
             if (info == null) {
-                install(fresh, LogPosition.START, 0, Configuration.EMPTY, new ReplicatedClientState());
-                digest.begin(0, 0);
-                return null;
+                install(fresh, EngineState.initial());
+                return;
             }
             ReplicatedClientState[] restored = new ReplicatedClientState[1];
             try {
@@ -319,10 +323,20 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                 snapshots.discardBad(info);
                 continue;
             }
-            install(fresh, info.position(), info.stamp(), info.configuration(), restored[0]);
-            digest.begin(info.position().index(), info.digest());
-            return info;
+            install(
+                    fresh,
+                    new EngineState(info.position(), info.configuration(), info.stamp(), info.digest(), restored[0]));
+            return;
         }
+    }
+
+    /** Returns the keeper of the state on disk; null if the state is in the heap. Thread-safe. */
+    public @Nullable DiskStateKeeper disk() {
+        return machines.disk();
+    }
+
+    EngineState engineState() {
+        return new EngineState(position(), configuration, stamp, digest.value(), clients);
     }
 
     /**
@@ -336,9 +350,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * @throws IOException if the disk failed
      */
     public boolean discardSnapshotsFrom(long index, long base) throws IOException {
-        long oldest = 0;
+        DiskStateKeeper disk = machines.disk();
+        long committed = disk == null ? 0 : disk.committedIndex();
+        long oldest = committed < index ? committed : 0;
         for (SnapshotInfo info : snapshots.all()) {
-            if (info.position().index() < index) {
+            if (!info.isMarker() && info.position().index() < index) {
                 oldest = Math.max(oldest, info.position().index());
             }
         }
@@ -350,16 +366,37 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                 snapshots.discardBad(info);
             }
         }
+        if (disk != null && committed >= index) {
+            disk.invalidate();
+        }
         return true;
     }
 
+    /**
+     * Like {@link #discardSnapshotsFrom}, where the start of the log is unknown. A state on disk has no earlier copy,
+     * so it is given up only if the log surely allows the rebuild.
+     *
+     * @throws IOException if the state on disk includes the entry and can't be rebuilt, or the disk failed
+     */
+    public void prepareRebuildBefore(long index) throws IOException {
+        DiskStateKeeper disk = machines.disk();
+        SnapshotInfo newest = snapshots.newest();
+        boolean isCommitted = disk != null && disk.committedIndex() >= index;
+        if (!discardSnapshotsFrom(
+                index, isCommitted && newest != null ? newest.position().index() : 0)) {
+            throw new IOException("the state on disk includes a command of entry " + index + " that the members have"
+                    + " dropped: empty this node's directory and let it join again");
+        }
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
-    private void install(
-            Machine fresh, LogPosition position, long nanos, Configuration at, ReplicatedClientState with) {
+    private void install(Machine fresh, EngineState restored) {
+        ReplicatedClientState with = restored.clients();
         stamp = 0;
-        applied(position.index(), position.term(), nanos);
+        applied(restored.position().index(), restored.position().term(), restored.stamp());
         clients = with;
-        configured(at);
+        configured(restored.configuration());
+        digest.begin(index, restored.digest());
         machine = fresh;
         epoch++;
         outOfServiceError = null;

@@ -1,15 +1,19 @@
 package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -63,6 +67,10 @@ public final class SnapshotTaker {
 
     /** Captures the current state and starts saving it. Called on the state machine thread, between two entries. */
     public void capture() {
+        DiskStateKeeper disk = state.disk();
+        if (disk != null) {
+            commit(disk);
+        }
         Snapshot captured;
         try {
             captured = state.machine().snapshot();
@@ -80,7 +88,7 @@ public final class SnapshotTaker {
             replicator.snapshotAbandoned("disabled");
             return;
         }
-        Snapshot snapshot = captured;
+        Snapshot snapshot = disk == null ? captured : disk.track(captured);
         ReplicatedClientState.ClientStateSnapshot clients = state.clients().capture();
         LogPosition position = state.position();
         Configuration configuration = state.configuration();
@@ -98,13 +106,49 @@ public final class SnapshotTaker {
         snapshotThread.execute(() -> {
             long start = clock.getAsLong();
             try {
-                save(position, configuration, stamp, digest, whole);
+                save(position, () -> files.save(position, configuration, stamp, digest, whole));
             } finally {
                 lastSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - start);
                 inProgress.decrementAndGet();
                 discard(snapshot);
             }
         });
+    }
+
+    /**
+     * Makes the current state durable, so that the log can be compacted: a state on disk is committed and gets a
+     * marker, and any other state is {@linkplain #capture captured}.
+     */
+    public void persist() {
+        DiskStateKeeper disk = state.disk();
+        if (disk == null) {
+            capture();
+            return;
+        }
+        commit(disk);
+        EngineState at = state.engineState();
+        snapshotThread.execute(() ->
+                save(at.position(), () -> files.saveMarker(at.position(), at.configuration(), at.stamp(), at.digest())));
+    }
+
+    /**
+     * Commits a state on disk if that is due after an applied entry.
+     *
+     * @param maxBytes a limit on the size of the entries between two commits
+     */
+    public void commitIfDue(LogEntry applied, long maxBytes) {
+        DiskStateKeeper disk = state.disk();
+        if (disk != null && disk.isCommitDueAfter(LogEntryCodec.uncompressedLength(applied.payload()), maxBytes)) {
+            commit(disk);
+        }
+    }
+
+    private void commit(DiskStateKeeper disk) {
+        try {
+            disk.commit(state.engineState());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -121,10 +165,10 @@ public final class SnapshotTaker {
         return out -> out.write(bytes.toByteArray());
     }
 
-    private void save(LogPosition position, Configuration configuration, long stamp, long digest, Snapshot whole) {
+    private void save(LogPosition position, Callable<SnapshotStore.SnapshotInfo> write) {
         LogPosition saved;
         try {
-            saved = files.save(position, configuration, stamp, digest, whole).position();
+            saved = write.call().position();
         } catch (InterruptedIOException e) {
             LOG.info("cancelled the snapshot at index {}: {}", position.index(), e.getMessage());
             replicator.snapshotAbandoned("the node is stopping");

@@ -57,7 +57,8 @@ class SnapshotStoreTest {
                 SnapshotFixtures.stamp(150),
                 SnapshotFixtures.file(150, 3).length,
                 NAME_OF_150,
-                SnapshotFixtures.digest(150));
+                SnapshotFixtures.digest(150),
+                false);
         assertEquals(expected, SnapshotFixtures.save(files, 150, 3));
     }
 

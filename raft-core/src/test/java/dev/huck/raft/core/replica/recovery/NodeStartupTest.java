@@ -70,7 +70,7 @@ class NodeStartupTest {
     }
 
     private static SnapshotInfo snapshot(long index, long term) {
-        return new SnapshotInfo(new LogPosition(index, term), Configuration.EMPTY, 0, 100, "snapshots/x", 0);
+        return new SnapshotInfo(new LogPosition(index, term), Configuration.EMPTY, 0, 100, "snapshots/x", 0, false);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -47,7 +48,7 @@ class DivergenceDetectorTest {
     private final class SimulatedNode {
         final long store;
         final ReplicatedState state = new ReplicatedState(
-                () -> new FaultyCounterMachine(() -> false), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
+                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
         final List<StateDivergence> findings = new ArrayList<>();
         final DivergenceDetector agreement;
         boolean reachable = true;

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.divergence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -53,7 +54,7 @@ class FirstDivergingEntrySearchTest {
 
     FirstDivergingEntrySearchTest() throws IOException {
         state = new ReplicatedState(
-                () -> new FaultyCounterMachine(() -> false), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
+                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
         peers = new PeerMessenger(
                 SELF,
                 new DataDirectoryIncarnation(1, SELF),

@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -25,7 +26,7 @@ class CommandLatencyRecorderTest {
         times = new CommandLatencyRecorder(
                 new NodeMetrics(),
                 log,
-                new ReplicatedState(() -> new FaultyCounterMachine(() -> false), shell.snapshots, () -> 0, () -> 0),
+                new ReplicatedState(MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), shell.snapshots, () -> 0, () -> 0),
                 shell.environment);
     }
 

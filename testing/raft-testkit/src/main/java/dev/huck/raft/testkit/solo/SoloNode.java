@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.solo;
 
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -49,8 +50,9 @@ public final class SoloNode implements AutoCloseable {
                                 + " has a snapshot, but the log of a solo node starts empty: use an empty directory",
                         null);
             }
+            MachineSource source = MachineSource.open(machines, environment);
             clients = new ClientServingComponents(
-                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), machines, snapshots, this::close);
+                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), source, snapshots, this::close);
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
             machine = clients.open(log, log, new NoOpStateDigestChannel(1));
             log.serve(machine);

@@ -1,0 +1,72 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.DiskState;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies a node's state machines: a new instance each time if the state is in the heap, and always the same, open
+ * instance if the state is on disk.
+ */
+public final class MachineSource implements Supplier<Machine>, Closeable {
+    private final Supplier<? extends Machine> supplier;
+    private final @Nullable DiskStateKeeper disk;
+    /** The only instance if the state is on disk; otherwise the first instance, until it is taken. */
+    private @Nullable Machine first;
+
+    private MachineSource(Supplier<? extends Machine> supplier, @Nullable Machine first, @Nullable DiskStateKeeper disk) {
+        this.supplier = supplier;
+        this.first = first;
+        this.disk = disk;
+    }
+
+    /** Creates the first state machine, and opens it if its state is on disk. */
+    public static MachineSource open(Supplier<? extends Machine> supplier, NodeEnvironment environment)
+            throws IOException {
+        Machine first = supplier.get();
+        return new MachineSource(
+                supplier,
+                first,
+                first instanceof DiskState state
+                        ? DiskStateKeeper.open(state, environment.stateFolder(), environment::nanoTime)
+                        : null);
+    }
+
+    /** Returns a source of state machines whose state is in the heap. */
+    public static MachineSource inHeap(Supplier<? extends Machine> supplier) {
+        return new MachineSource(supplier, null, null);
+    }
+
+    @Override
+    public Machine get() {
+        Machine machine = first;
+        if (disk == null) {
+            first = null;
+        }
+        return machine == null ? supplier.get() : machine;
+    }
+
+    /** Returns a state machine without data, into which a backup can be loaded on trial. */
+    public Machine getEmpty() throws IOException {
+        if (disk != null) {
+            disk.clear();
+        }
+        return get();
+    }
+
+    /** Returns the keeper of the state on disk; null if the state is in the heap. */
+    public @Nullable DiskStateKeeper disk() {
+        return disk;
+    }
+
+    @Override
+    public void close() {
+        if (disk != null) {
+            disk.close();
+        }
+    }
+}
