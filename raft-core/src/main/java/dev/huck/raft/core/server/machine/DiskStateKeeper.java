@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -137,9 +138,10 @@ public final class DiskStateKeeper {
     /**
      * Returns to the last commit, or installs the newest intact snapshot if that is newer, or else empties the state.
      *
+     * @param onClients gets a snapshot's client state before the store reads the rest
      * @throws IOException if the state machine rejects the snapshot, or the disk failed
      */
-    EngineState load(SnapshotStore snapshots) throws IOException {
+    EngineState load(SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients) throws IOException {
         while (true) {
             SnapshotInfo full = snapshots.newestWithData();
             long start = Math.max(committedIndex(), full == null ? 0 : full.position().index());
@@ -154,7 +156,7 @@ public final class DiskStateKeeper {
                 return EngineState.initial();
             }
             try {
-                return install(full, snapshots);
+                return install(full, snapshots, onClients);
             } catch (CorruptSnapshotException e) {
                 LOG.error("{}; setting it aside and using the one before", e.getMessage());
                 snapshots.discardBad(full);
@@ -162,10 +164,11 @@ public final class DiskStateKeeper {
         }
     }
 
-    private EngineState install(SnapshotInfo full, SnapshotStore snapshots) throws IOException {
+    private EngineState install(SnapshotInfo full, SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients) throws IOException {
         List<ReplicatedClientState> clients = new ArrayList<>();
         snapshots.restore(full, in -> {
             clients.add(ReplicatedClientState.read(in));
+            onClients.accept(full, clients.get(0));
             store.restore(in);
         });
         EngineState state =

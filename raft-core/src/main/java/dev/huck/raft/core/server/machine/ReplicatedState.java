@@ -291,7 +291,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     public void restoreNewest() throws IOException {
         DiskStateKeeper disk = machines.disk();
         if (disk != null) {
-            install(machine, disk.load(snapshots));
+            install(machine, disk.load(snapshots, this::onClientsRestored));
             return;
         }
         while (true) {
@@ -313,9 +313,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
             try {
                 snapshots.restore(info, in -> {
                     restored[0] = ReplicatedClientState.read(in);
-                    if (info.length() >= LARGE_SNAPSHOT_BYTES) {
-                        largeRestoreListener.accept(restored[0].users().get());
-                    }
+                    onClientsRestored(info, restored[0]);
                     fresh.restore(in);
                 });
             } catch (CorruptSnapshotException e) {
@@ -327,6 +325,12 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                     fresh,
                     new EngineState(info.position(), info.configuration(), info.stamp(), info.digest(), restored[0]));
             return;
+        }
+    }
+
+    private void onClientsRestored(SnapshotInfo info, ReplicatedClientState restored) {
+        if (info.length() >= LARGE_SNAPSHOT_BYTES) {
+            largeRestoreListener.accept(restored.users().get());
         }
     }
 

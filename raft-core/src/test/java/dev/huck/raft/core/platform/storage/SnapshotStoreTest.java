@@ -290,7 +290,7 @@ class SnapshotStoreTest {
     @Test
     void snapshotOfANewerFormatIsRefusedAndLeftUnchanged() throws IOException {
         byte[] whole = SnapshotFixtures.file(150, 3);
-        ByteBuffer bytes = ByteBuffer.wrap(whole).putInt(8, 2);
+        ByteBuffer bytes = ByteBuffer.wrap(whole).putInt(8, 3);
         int header = 48 + bytes.getInt(12);
         CRC32C checksum = new CRC32C();
         checksum.update(whole, 0, header);
@@ -298,7 +298,7 @@ class SnapshotStoreTest {
         disk.put(NAME_OF_150, whole);
         String message = assertThrows(IOException.class, () -> SnapshotStore.open(disk, 1))
                 .getMessage();
-        assertEquals("snapshot file " + NAME_OF_150 + " has format 2; this version of Huck reads 1", message);
+        assertEquals("snapshot file " + NAME_OF_150 + " has format 3; this version of Huck reads up to 2", message);
         assertEquals(List.of(NAME_OF_150), disk.list("snapshots"));
     }
 
