@@ -372,10 +372,6 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws IOException if the state rejected the data, the file is gone, or reading failed
      */
     public void restore(SnapshotInfo info, SnapshotRestorer target) throws IOException {
-        if (info.isMarker()) {
-            throw new IOException(info.name() + " has no data, because the program that wrote it keeps its state on"
-                    + " disk: start that program, or move the data with a backup");
-        }
         loading.begin(info.length());
         try (Disk.File file = openPublished(info)) {
             SnapshotInputStream in = checked(file, info);

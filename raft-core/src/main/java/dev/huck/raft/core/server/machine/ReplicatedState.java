@@ -296,6 +296,10 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         }
         while (true) {
             SnapshotInfo info = snapshots.newest();
+            if (info != null && info.isMarker()) {
+                throw new IOException(info.name() + " has no data, because the program that wrote it keeps its state on"
+                        + " disk: start that program, or move the data with a backup");
+            }
             if (info != null && info.length() >= LARGE_SNAPSHOT_BYTES) {
                 // This empty instance only routes commands. Its reads are routed again, because the epoch changes.
                 machine = machines.get();
