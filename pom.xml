@@ -40,6 +40,7 @@
     <module>examples/ticket</module>
     <module>modules/engine-ratis</module>
     <module>examples/timeseries</module>
+    <module>examples/kvdb</module>
     <module>modules/coordination</module>
     <module>examples/guide</module>
     <module>bench</module>
@@ -110,6 +111,7 @@
     <picocli.version>4.7.7</picocli.version>
     <redisson.version>4.8.0</redisson.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.6</snakeyaml.version>

@@ -440,6 +440,7 @@ run_server() {
   native=io.netty.common
   ! compgen -G "$lib/jffi-*.jar" >/dev/null || native+=,org.jnrproject.jffi
   ! compgen -G "$lib/script-lua-*.jar" >/dev/null || native+=,dev.huck.script.lua,party.iroiro.luajava.lua51
+  ! compgen -G "$lib/rocksdbjni-*.jar" >/dev/null || native+=,rocksdbjni
   node=("--enable-native-access=$native")
   # The native libraries for Lua and for notifying systemd are unpacked into the temporary folder, and /tmp may be mounted noexec.
   [[ ! -w ${CACHE_DIRECTORY:-} ]] || flags=("-Djava.io.tmpdir=$CACHE_DIRECTORY" "${flags[@]}")

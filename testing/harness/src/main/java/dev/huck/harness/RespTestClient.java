@@ -135,7 +135,7 @@ public final class RespTestClient implements AutoCloseable {
     private void write(Object... words) throws IOException {
         out.write(("*" + words.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
         for (Object word : words) {
-            byte[] bytes = word.toString().getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = word instanceof byte[] raw ? raw : word.toString().getBytes(StandardCharsets.UTF_8);
             out.write(("$" + bytes.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
             out.write(bytes);
             out.write('\r');

@@ -158,6 +158,7 @@ class LauncherScriptTest {
                 "modules/coordination",
                 "examples/ticket",
                 "examples/timeseries",
+                "examples/kvdb",
                 "modules/huck-log"
             })
     void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
