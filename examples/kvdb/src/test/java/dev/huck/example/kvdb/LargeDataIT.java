@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -46,6 +48,7 @@ class LargeDataIT {
     private volatile boolean isJoined;
 
     @Test
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void dataLargerThanTheHeapSurvivesAKillAndReachesANewNodeAndABackup() throws Exception {
         Path backup = folder.resolve("backup");
         try (ClusterProcesses cluster = new ClusterProcesses(folder.resolve("cluster")).launcher("kvdb")) {
