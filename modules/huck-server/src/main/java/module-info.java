@@ -17,6 +17,8 @@ module dev.huck.server {
 
     exports dev.huck.server;
 
+    provides ch.qos.logback.classic.spi.Configurator with
+            dev.huck.server.logback.DefaultLogConfigurator;
     provides dev.huck.raft.api.spi.LiveSetting with
             dev.huck.server.LogLevelSetting;
 }
