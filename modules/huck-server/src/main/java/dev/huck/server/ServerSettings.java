@@ -6,6 +6,8 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.spi.LogStoreProvider;
+import dev.huck.raft.api.spi.Providers;
 import dev.huck.server.HuckServer.CustomOption;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -361,7 +363,8 @@ final class ServerSettings {
         String wanted = given.value().toLowerCase(Locale.ROOT);
         List<String> there = backends.get();
         if (!there.contains(wanted)) {
-            throw given.invalid("allowed are " + String.join(", ", there));
+            throw given.invalid("allowed are " + String.join(", ", there)
+                    + Providers.missingArtifactHint(LogStoreProvider.class, wanted));
         }
         return wanted;
     }

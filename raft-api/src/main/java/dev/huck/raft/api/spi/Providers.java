@@ -22,7 +22,27 @@ public final class Providers {
             LogStoreProvider.class, List.of("segment", "lmdb"),
             TransportProvider.class, List.of("redcon"));
 
+    /** The Maven artifacts of Huck's own providers, by the provider's name. */
+    private static final Map<Class<?>, Map<String, String>> ARTIFACTS = Map.of(
+            Engine.class, Map.of("raft", "raft-core", "ratis", "engine-ratis"),
+            LogStoreProvider.class, Map.of("segment", "log-segment", "lmdb", "log-lmdb", "chronicle", "log-chronicle"),
+            TransportProvider.class, Map.of("redcon", "transport-redcon"));
+
     private Providers() {}
+
+    /**
+     * Returns the end of an error message about a missing provider, which names the Maven artifact to add.
+     *
+     * @param service the service interface
+     * @param wanted the provider's name; empty for Huck's default
+     * @return a clause that starts with a semicolon; empty if Huck has no such provider
+     */
+    public static String missingArtifactHint(Class<?> service, String wanted) {
+        String name =
+                wanted.isEmpty() ? DEFAULTS.getOrDefault(service, List.of("")).get(0) : wanted;
+        String artifact = ARTIFACTS.getOrDefault(service, Map.of()).get(name);
+        return artifact == null ? "" : "; add the dependency dev.huck:" + artifact;
+    }
 
     /**
      * Returns the provider of the given name, or the {@linkplain #preferred preferred} one if the name is empty.
@@ -50,7 +70,7 @@ public final class Providers {
         String there = names.isEmpty() ? "none is on the module path or the class path" : "there are " + names;
         throw new HuckException.StartFailed(
                 "ERR no " + service.getSimpleName() + (wanted.isEmpty() ? " chosen" : " '" + wanted + "'") + ": "
-                        + there,
+                        + there + missingArtifactHint(service, wanted),
                 null);
     }
 

@@ -69,6 +69,20 @@ class ProvidersTest {
     }
 
     @Test
+    void errorForAMissingProviderNamesItsArtifact() {
+        assertEquals(
+                "ERR no Engine chosen: none is on the module path or the class path; add the dependency"
+                        + " dev.huck:raft-core",
+                refusal(""));
+        assertEquals(
+                "ERR no Engine 'ratis': there are [raft]; add the dependency dev.huck:engine-ratis",
+                refusal("ratis", RAFT));
+        assertEquals(
+                "; add the dependency dev.huck:transport-redcon",
+                Providers.missingArtifactHint(TransportProvider.class, ""));
+    }
+
+    @Test
     void namedEngineIsChosen() {
         assertSame(OTHER, choose("other", RAFT, OTHER));
         assertSame(OTHER_ON_DISK, choose("other", RAFT, OTHER_ON_DISK));

@@ -211,7 +211,8 @@ public final class ProductionEnvironment implements NodeEnvironment {
         if (!isEmpty(directory)) {
             throw new StartFailed(
                     "ERR " + directory + " contains files that none of the log stores " + names(all)
-                            + " recognises; add the one that created them to the module path or class path",
+                            + " recognises; add the one that created them: dev.huck:log-segment (the default),"
+                            + " dev.huck:log-lmdb or dev.huck:log-chronicle",
                     null);
         }
         return wanted != null ? wanted : defaultLogStore(all);
@@ -235,8 +236,10 @@ public final class ProductionEnvironment implements NodeEnvironment {
         return all.stream()
                 .filter(store -> store.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () -> new StartFailed("ERR no log store '" + name + "': available are " + names(all), null));
+                .orElseThrow(() -> new StartFailed(
+                        "ERR no log store '" + name + "': available are " + names(all)
+                                + Providers.missingArtifactHint(LogStoreProvider.class, name),
+                        null));
     }
 
     private static LogStoreProvider defaultLogStore(List<LogStoreProvider> all) {
@@ -244,7 +247,9 @@ public final class ProductionEnvironment implements NodeEnvironment {
                 all.stream().filter(LogStoreProvider::isDurable).toList();
         if (durable.isEmpty()) {
             throw new StartFailed(
-                    "ERR no log store chosen, and no durable one is available: choose one of " + names(all), null);
+                    "ERR no durable log store is available, only " + names(all)
+                            + Providers.missingArtifactHint(LogStoreProvider.class, ""),
+                    null);
         }
         return Providers.preferred(LogStoreProvider.class, LogStoreProvider::name, durable);
     }

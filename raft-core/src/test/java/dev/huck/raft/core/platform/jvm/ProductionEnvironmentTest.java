@@ -80,7 +80,7 @@ class ProductionEnvironmentTest {
     @Test
     void storeInMemoryIsNeverChosenByDefault() {
         assertEquals(
-                "ERR no log store chosen, and no durable one is available: choose one of [memory]",
+                "ERR no durable log store is available, only [memory]; add the dependency dev.huck:log-segment",
                 refusal("", MEMORY));
     }
 
@@ -95,6 +95,13 @@ class ProductionEnvironmentTest {
     @Test
     void errorForAnUnknownLogStoreListsTheAvailableOnes() {
         assertEquals("ERR no log store 'lmbd': available are [memory, lmdb]", refusal("lmbd", MEMORY, LMDB));
+    }
+
+    @Test
+    void errorForAMissingLogStoreNamesItsArtifact() {
+        assertEquals(
+                "ERR no log store 'lmdb': available are [memory]; add the dependency dev.huck:log-lmdb",
+                refusal("lmdb", MEMORY));
     }
 
     @Test
@@ -120,7 +127,8 @@ class ProductionEnvironmentTest {
         assertEquals(
                 "ERR " + folder
                         + " contains files that none of the log stores [memory, lmdb] recognises; add the one that"
-                        + " created them to the module path or class path",
+                        + " created them: dev.huck:log-segment (the default), dev.huck:log-lmdb or"
+                        + " dev.huck:log-chronicle",
                 refusal("", MEMORY, LMDB));
     }
 
