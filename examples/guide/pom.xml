@@ -37,6 +37,16 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>service-http</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>

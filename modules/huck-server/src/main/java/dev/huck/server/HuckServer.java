@@ -1,10 +1,12 @@
 package dev.huck.server;
 
+import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ public final class HuckServer {
     final String name;
     final Supplier<? extends Machine> machine;
     final List<CustomOption> options = new ArrayList<>();
+    final List<LeaderTask> leaderTasks = new ArrayList<>();
     String version;
     String description = "A server that survives the loss of a minority of its machines.";
     int port = 7481;
@@ -136,6 +139,18 @@ public final class HuckServer {
      */
     public HuckServer check(Runnable all) {
         check = all;
+        return this;
+    }
+
+    /**
+     * Adds a task that runs whenever this program's node is the leader; see {@link LeaderTask}. A node that only
+     * initializes its directory runs no task.
+     *
+     * @param task the task
+     * @return this
+     */
+    public HuckServer whileLeader(LeaderTask task) {
+        leaderTasks.add(Objects.requireNonNull(task, "task"));
         return this;
     }
 

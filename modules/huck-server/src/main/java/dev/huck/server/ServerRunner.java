@@ -192,6 +192,8 @@ final class ServerRunner {
             if (initOnly) {
                 config.awaitApplied();
                 node.close();
+            } else {
+                server.leaderTasks.forEach(node::whileLeader);
             }
             node.awaitClose();
             return STOPPED;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
@@ -16,6 +17,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,12 +34,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerRunnerTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final HuckServer server = HuckServer.of("clone", EmptyMachine::new).version("1.2");
 
     @Test
     void serverPrintsOneLineWhenTheNodeListens() {
         assertEquals(0, run(options -> new StubNode(options, null), "-p", "7999"));
         assertEquals("listening on 127.0.0.1:7999\n", printed(out));
         assertEquals("", printed(err));
+    }
+
+    @Test
+    void serverRegistersItsLeaderTasksWithTheNode() {
+        LeaderTask task = (client, term) -> {};
+        List<LeaderTask> registered = new ArrayList<>();
+        server.whileLeader(task);
+        assertEquals(0, run(options -> new StubNode(options, null) {
+            @Override
+            public Runnable whileLeader(LeaderTask added) {
+                registered.add(added);
+                return () -> {};
+            }
+        }));
+        assertEquals(List.of(task), registered);
     }
 
     @Test
@@ -168,7 +187,6 @@ class ServerRunnerTest {
     }
 
     private ServerRunner program(Function<Options, Node> opener) {
-        HuckServer server = HuckServer.of("clone", EmptyMachine::new).version("1.2");
         return new ServerRunner(
                 server,
                 Map.of("HUCK_LOGLEVEL", "quiet"),

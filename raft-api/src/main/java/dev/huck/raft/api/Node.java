@@ -259,6 +259,17 @@ public interface Node extends AutoCloseable {
     }
 
     /**
+     * Runs a task whenever this node is the leader; see {@link LeaderTask}. {@link #close} waits up to five seconds for
+     * the interrupted task to end.
+     *
+     * @param task the task
+     * @return an action that interrupts the task's current run and prevents further runs; the action does not wait
+     */
+    default Runnable whileLeader(LeaderTask task) {
+        throw new UnsupportedOperationException("this engine does not run leader tasks");
+    }
+
+    /**
      * Transfers leadership if this node is the leader, completes pending work and stops. Idempotent. In a
      * {@link MessageListener} or a callback on one of the node's threads, this method returns before the node has
      * stopped.

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
@@ -95,7 +96,9 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         inbox.post(() -> {
             String leader = redirectAddress();
             for (ClientRequest request : requests) {
-                if (leader != null && (request.isWrite() || !options.followerReads())) {
+                if (request.term() != 0 && request.term() != leaderTerm()) {
+                    requireWired(parts).machine().fail(List.of(request), ReplicationErrors.LEADER_CHANGED);
+                } else if (leader != null && request.term() == 0 && (request.isWrite() || !options.followerReads())) {
                     requireWired(parts).machine().fail(List.of(request), "TRY " + leader);
                 } else if (request.isWrite()) {
                     requireWired(proposals).add(request);
@@ -123,6 +126,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     @Override
     public boolean isLeader() {
         return parts != null && parts.ratis().isLeaderReady();
+    }
+
+    @Override
+    public long leaderTerm() {
+        return parts == null ? 0 : parts.ratis().leaderTerm();
     }
 
     @Override

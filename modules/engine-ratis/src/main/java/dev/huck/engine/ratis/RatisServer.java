@@ -200,6 +200,13 @@ final class RatisServer implements AutoCloseable {
         return division().map(division -> division.getInfo().isLeaderReady()).orElse(false);
     }
 
+    /** Returns the term in which this node leads; 0 if it does not lead. */
+    long leaderTerm() {
+        // Role and term can't be read together, and the node may lose and regain leadership between the two reads.
+        long term = term();
+        return isLeader() && term() == term ? term : 0;
+    }
+
     long term() {
         return division().map(division -> division.getInfo().getCurrentTerm()).orElse(0L);
     }

@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,7 +143,6 @@ final class RatisWriteProposer {
 
     private Proposal nextProposal() {
         List<ClientRequest> requests = new ArrayList<>();
-        List<Command> commands = new ArrayList<>();
         long deadline = waiting.getFirst().deadline;
         long bytes = 0;
         while (!waiting.isEmpty() && requests.size() < MAX_COMMANDS_PER_ENTRY && bytes < MAX_BYTES_PER_ENTRY) {
@@ -150,17 +151,42 @@ final class RatisWriteProposer {
                 break;
             }
             bytes += command.encodedLength();
-            commands.add(command);
             requests.add(waiting.removeFirst().request);
         }
+        return proposalOf(requests, deadline);
+    }
+
+    private static Proposal proposalOf(List<ClientRequest> requests, long deadline) {
+        List<Command> commands = new ArrayList<>();
         List<@Nullable CommandOrigin> origins = new ArrayList<>();
-        requests.forEach(request -> origins.add(request.origin()));
+        for (ClientRequest request : requests) {
+            commands.add(Objects.requireNonNull(request.command()));
+            origins.add(request.origin());
+        }
         return new Proposal(requests, LogEntryCodec.commands(0, 0, commands, origins), deadline);
     }
 
-    private void propose(Proposal proposal) {
+    /**
+     * Proposes the current proposal for the current term, without the requests that are restricted to another term.
+     * The entry is a no-op in any other term, so this check holds even if the leader changes before the append.
+     */
+    private void propose(Proposal whole) {
+        long term = ratis.term();
+        Predicate<ClientRequest> isLate = request -> request.term() != 0 && request.term() != term;
+        Proposal proposal = whole;
+        if (whole.requests.stream().anyMatch(isLate)) {
+            machine.fail(whole.requests.stream().filter(isLate).toList(), ReplicationErrors.LEADER_CHANGED);
+            List<ClientRequest> rest =
+                    whole.requests.stream().filter(isLate.negate()).toList();
+            if (rest.isEmpty()) {
+                current = null;
+                return;
+            }
+            proposal = proposalOf(rest, whole.deadline);
+            current = proposal;
+        }
         proposal.number = ++lastNumber;
-        proposal.term = ratis.term();
+        proposal.term = term;
         inFlight.put(proposal.number, proposal.requests.toArray(ClientRequest[]::new));
         transmit(proposal);
     }

@@ -33,7 +33,10 @@ public interface ClientRequest {
     /** Returns the number of the request's connection, which is unique until the node restarts. */
     long connection();
 
-    /** Returns the only term in which a forwarded request may be executed; 0 if any term is allowed. */
+    /**
+     * Returns the only term in which this node, as the leader, may replicate the request; 0 if any term is allowed.
+     * Forwarded requests and the requests of leader tasks have a term.
+     */
     long term();
 
     /**

@@ -36,6 +36,11 @@ public interface Replicator {
     /** Whether this node believes that it is the leader. */
     boolean isLeader();
 
+    /** Returns the term in which this node believes that it is the leader; 0 if it is not the leader. */
+    default long leaderTerm() {
+        return 0;
+    }
+
     /**
      * Whether every blocked command in the cluster arrived through a connection to this node, either directly or
      * forwarded. This is true for a leader to which followers forward, but not for an engine in which each node

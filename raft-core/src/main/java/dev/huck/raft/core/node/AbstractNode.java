@@ -4,6 +4,7 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
@@ -51,6 +52,7 @@ public abstract class AbstractNode implements Node, Gateway {
     private final HuckException noMemory = new HuckException.StorageFailed(
             "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
 
+    private final LeaderTasks leaderTasks = new LeaderTasks(this::clients);
     private volatile boolean isAborted;
     /** Guards the following fields. Unlike a future, a monitor allocates no memory for waiting and notifying. */
     private final Object stopLock = new Object();
@@ -151,6 +153,11 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     @Override
+    public Runnable whileLeader(LeaderTask task) {
+        return leaderTasks.add(task);
+    }
+
+    @Override
     public NodeStatus status() {
         return currentCluster().status();
     }
@@ -219,6 +226,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public void close() {
+        leaderTasks.stop();
         try {
             shutdown();
         } catch (OutOfMemoryError e) {
@@ -231,6 +239,7 @@ public abstract class AbstractNode implements Node, Gateway {
         while (true) {
             try {
                 awaitEnd();
+                leaderTasks.awaitEnd();
                 break;
             } catch (InterruptedException e) {
                 interrupted = true;
@@ -317,6 +326,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     /** Records a failure without allocating memory. */
     private void recordFailure(Throwable cause) {
+        leaderTasks.stop();
         synchronized (stopLock) {
             // A class whose initializer ran out of memory throws LinkageError from then on, which hides the real cause.
             if (failure == null || (failure instanceof LinkageError && cause instanceof OutOfMemoryError)) {
@@ -348,6 +358,7 @@ public abstract class AbstractNode implements Node, Gateway {
      * @param problem the failure that stopped the node; null for a requested shutdown without a failure
      */
     protected final void finish(@Nullable HuckException problem, Consumer<@Nullable HuckException> steps) {
+        leaderTasks.stop();
         HuckException reported = problem;
         try {
             steps.accept(problem);

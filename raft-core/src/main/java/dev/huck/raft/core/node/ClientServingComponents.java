@@ -160,6 +160,16 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return new LocalClient(context(), runner(), remote);
     }
 
+    /** Opens an in-process client with all permissions, whose writes enter the log only in the given term. */
+    Client fencedClient(long term) {
+        return LocalClient.fenced(context(), runner(), term);
+    }
+
+    /** Returns the term in which this node leads; 0 if it does not lead. */
+    long leaderTerm() {
+        return context().replicator().leaderTerm();
+    }
+
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
     public Runnable listen(String channel, MessageListener listener) {
         return context().pubSub().listen(channel, new MessageListener() {

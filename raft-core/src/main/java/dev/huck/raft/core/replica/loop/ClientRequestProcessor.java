@@ -340,7 +340,7 @@ public final class ClientRequestProcessor {
         return left > 0;
     }
 
-    /** Fails the forwarded requests that were accepted in another term, and returns the remaining requests. */
+    /** Fails the requests that are restricted to another term, and returns the remaining requests. */
     private List<ClientRequest> failWrongTerm(List<ClientRequest> requests) {
         List<ClientRequest> late = new ArrayList<>();
         for (ClientRequest request : requests) {

@@ -50,6 +50,12 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public long leaderTerm() {
+        RaftStatusView seen = loop.view();
+        return seen.role() == Role.LEADER ? seen.term() : 0;
+    }
+
+    @Override
     public boolean ownsAllBlockedCommands(long term) {
         RaftStatusView seen = loop.view();
         return seen.role() == Role.LEADER && seen.term() == term;

@@ -6,6 +6,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
+import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.SessionTag;
@@ -247,6 +248,11 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * {@code --redirect} selects.
      */
     void reject(QueuedClientCommand operation, String error) {
+        long fencingTerm = operation.replies.fencingTerm();
+        if (fencingTerm != 0 && error.equals(ReplicationErrors.LEADER_CHANGED)) {
+            fail(operation, "CLUSTERDOWN this node no longer leads in term " + fencingTerm + "; nothing was done");
+            return;
+        }
         fail(
                 operation,
                 error.startsWith(TRY) ? redirectError(operation.command, error.substring(TRY.length())) : error);

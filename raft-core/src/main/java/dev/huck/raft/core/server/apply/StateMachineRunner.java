@@ -144,6 +144,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private volatile long appliedIndex;
 
     private volatile @Nullable NodeStatus startupStatus;
+    /** The term of the last applied entry, as of the end of the last batch. */
+    private volatile long appliedTerm;
     /** The state machine's command version in use; 0 until all entries that were in the log at startup are applied. */
     private volatile int versionInUse;
 
@@ -411,6 +413,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     @Override
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** Returns the term of the last applied entry; 0 until an entry is applied. Thread-safe. */
+    public long appliedTerm() {
+        return appliedTerm;
     }
 
     @Override
@@ -803,6 +810,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             positionChanged = false;
             checkLogReplayed();
             if (state.outOfServiceError() == null) {
+                appliedTerm = state.term();
                 replicator.applied(appliedIndex);
                 heap.applied(appliedIndex);
                 divergenceDetector.onApplied();

@@ -153,6 +153,7 @@ public final class CommandPreparer {
             }
             if (!hasClientLeft) {
                 ClientHandler inner = new ClientHandler(this, context, runner, 0, false, principal);
+                inner.replies().fence(outer.fencingTerm());
                 commands = inner;
                 inner.submitPrepared(command, reading, database, outer.preparationDepth);
                 inner.flush();

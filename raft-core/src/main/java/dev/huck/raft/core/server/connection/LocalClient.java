@@ -112,6 +112,13 @@ public final class LocalClient implements InternalClient {
         return client;
     }
 
+    /** Creates a client whose commands only this node may replicate, as the leader of the given term. */
+    public static LocalClient fenced(SharedConnectionContext context, StateMachineRunner runner, long term) {
+        LocalClient client = new LocalClient(context, runner);
+        client.commands.replies().fence(term);
+        return client;
+    }
+
     /** Makes this client's commands wait for a limited time if no leader is known. */
     void waitForLeaders() {
         commands.replies().waitForLeaders();

@@ -349,7 +349,7 @@ public final class QueuedClientCommand implements ClientRequest {
 
     @Override
     public long term() {
-        return replies.term;
+        return replies.term != 0 ? replies.term : replies.fencingTerm();
     }
 
     @Override

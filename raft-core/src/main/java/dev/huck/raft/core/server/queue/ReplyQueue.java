@@ -57,6 +57,8 @@ public final class ReplyQueue {
     private volatile boolean waitsForLeaders;
     /** Whether commands are forwarded to the leader even if other clients are redirected. Thread-safe. */
     private volatile boolean alwaysForwards;
+    /** The only term in which the commands of a leader task may be replicated; 0 for other clients. Thread-safe. */
+    private volatile long fencingTerm;
     /** Whether the connection has a pub/sub subscription. Thread-safe; set by the state machine thread. */
     private volatile boolean subscribes;
     /** The connection's blocked command, if this node proposed it. Thread-safe; set by the state machine thread. */
@@ -170,9 +172,25 @@ public final class ReplyQueue {
         alwaysForwards = true;
     }
 
+    /**
+     * Lets only this node replicate the connection's commands, as the leader of the given term. The commands are not
+     * forwarded, and wait for no other leader. Called before the first command.
+     *
+     * @param leaderTerm the term; 0 for no restriction
+     */
+    public void fence(long leaderTerm) {
+        fencingTerm = leaderTerm;
+        waitsForLeaders = waitsForLeaders && leaderTerm == 0;
+    }
+
+    /** Returns the term that was passed to {@link #fence}; 0 if the connection is not restricted. */
+    public long fencingTerm() {
+        return fencingTerm;
+    }
+
     /** Whether this connection's commands are currently forwarded to the leader. */
     public boolean isForwardedBy(Replicator replicator) {
-        return alwaysForwards ? replicator.canForward() : replicator.forwards();
+        return fencingTerm == 0 && (alwaysForwards ? replicator.canForward() : replicator.forwards());
     }
 
     /** Whether the connection has a pub/sub subscription, which forbids most commands in RESP2. */
