@@ -15,8 +15,8 @@ class StockDeskTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(1, Stock::machine);
 
-    private static String take(StockDesk desk, String article) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + desk.port() + "/take/" + article))
+    private static String take(String address, String article) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/take/" + article))
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
@@ -24,11 +24,18 @@ class StockDeskTest {
     }
 
     @Test
+    void articlesAreTakenAtTheNodesPort() throws Exception {
+        cluster.send("add", "chair", 1);
+        assertEquals("200 0 left", take(cluster.node(0).address(), "chair"));
+        assertEquals("400 SOLDOUT only 0 pieces are left", take(cluster.node(0).address(), "chair").strip());
+    }
+
+    @Test
     void articlesAreTakenOverHttp() throws Exception {
         cluster.send("add", "chair", 1);
         try (StockDesk desk = new StockDesk(cluster.node(0), 0)) {
-            assertEquals("200 0", take(desk, "chair"));
-            assertEquals("409 SOLDOUT only 0 pieces are left", take(desk, "chair"));
+            assertEquals("200 0", take("127.0.0.1:" + desk.port(), "chair"));
+            assertEquals("409 SOLDOUT only 0 pieces are left", take("127.0.0.1:" + desk.port(), "chair"));
         }
     }
 }
