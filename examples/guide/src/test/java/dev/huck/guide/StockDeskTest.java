@@ -20,14 +20,14 @@ class StockDeskTest {
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        return response.statusCode() + " " + response.body();
+        return response.statusCode() + " " + response.body().strip();
     }
 
     @Test
     void articlesAreTakenAtTheNodesPort() throws Exception {
         cluster.send("add", "chair", 1);
         assertEquals("200 0 left", take(cluster.node(0).address(), "chair"));
-        assertEquals("400 SOLDOUT only 0 pieces are left", take(cluster.node(0).address(), "chair").strip());
+        assertEquals("400 SOLDOUT only 0 pieces are left", take(cluster.node(0).address(), "chair"));
     }
 
     @Test

@@ -8,7 +8,7 @@ package dev.huck.raft.api;
  *
  * <p><b>End.</b> The run's thread is interrupted, once, when the node stops or notices that it no longer leads. A task
  * that returns is not run again in the same term. If a task throws while its node still leads, the exception is logged,
- * and the task runs again after a second.
+ * and the task runs again after a second. That delay doubles, up to 30 seconds, while the task keeps failing.
  *
  * <p><b>Threading.</b> Each run has its own daemon thread, and may block. Runs of one task never overlap on one node:
  * the next run waits until the previous run has ended. Runs on <em>different</em> nodes may overlap, because a leader

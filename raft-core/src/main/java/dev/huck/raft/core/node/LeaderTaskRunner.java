@@ -20,6 +20,7 @@ final class LeaderTaskRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int MAX_RETRY_DELAY_FACTOR = 30;
 
     private final LeaderTask task;
     private final Leadership node;
@@ -48,7 +49,7 @@ final class LeaderTaskRunner {
     /**
      * Creates a runner that does nothing until {@link #start} is called.
      *
-     * @param retryDelay the pause after a run has failed
+     * @param retryDelay the pause after the first failed run
      */
     LeaderTaskRunner(LeaderTask task, Leadership node, Duration retryDelay) {
         this.task = task;
@@ -93,13 +94,27 @@ final class LeaderTaskRunner {
             // A leader's first entry follows all entries of earlier leaders.
             long term = node.appliedTerm();
             if (term > completedTerm && mayRunIn(term)) {
-                runOnce(term);
-                long retryAt = System.nanoTime() + retryDelay.toNanos();
-                while (term > completedTerm && mayRunIn(term) && System.nanoTime() - retryAt < 0) {
-                    pause();
-                }
+                runUntilCompleted(term);
             } else {
                 pause();
+            }
+        }
+    }
+
+    /** Runs the task until it returns or the term ends. The delay doubles while runs keep failing early. */
+    private void runUntilCompleted(long term) {
+        long maxDelay = MAX_RETRY_DELAY_FACTOR * retryDelay.toNanos();
+        long delay = 0;
+        long retryAt = System.nanoTime();
+        while (term > completedTerm && mayRunIn(term)) {
+            long startedAt = System.nanoTime();
+            if (startedAt - retryAt < 0) {
+                pause();
+            } else {
+                runOnce(term);
+                long now = System.nanoTime();
+                delay = delay == 0 || now - startedAt > maxDelay ? retryDelay.toNanos() : Math.min(2 * delay, maxDelay);
+                retryAt = now + delay;
             }
         }
     }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when a leader task starts and ends, on a node whose leadership the test sets. */
 class LeaderTaskRunnerTest {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
     private final FakeNode node = new FakeNode();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -89,15 +91,17 @@ class LeaderTaskRunnerTest {
     }
 
     @Test
-    void taskThatThrowsRunsAgainInTheSameTerm() throws Exception {
+    void taskThatThrowsRunsAgainAfterGrowingDelays() throws Exception {
+        long began = System.nanoTime();
         AtomicInteger attempts = new AtomicInteger();
         start((client, term) -> {
-            if (attempts.incrementAndGet() == 1) {
+            if (attempts.incrementAndGet() <= 2) {
                 throw new IOException("expected by the test");
             }
             events.add("run " + term);
         });
-        expect("close 1", "run 1");
+        expect("close 1", "close 1", "run 1");
+        assertTrue(System.nanoTime() - began >= 3 * RETRY_DELAY.toNanos());
     }
 
     @Test
@@ -126,7 +130,7 @@ class LeaderTaskRunnerTest {
     }
 
     private LeaderTaskRunner start(LeaderTask task) {
-        LeaderTaskRunner runner = new LeaderTaskRunner(task, node, Duration.ofMillis(1));
+        LeaderTaskRunner runner = new LeaderTaskRunner(task, node, RETRY_DELAY);
         runner.start();
         return runner;
     }
