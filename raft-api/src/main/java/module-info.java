@@ -22,5 +22,6 @@ module dev.huck.raft.api {
     uses dev.huck.raft.api.spi.Engine;
     uses dev.huck.raft.api.spi.LiveSetting;
     uses dev.huck.raft.api.spi.LogStoreProvider;
+    uses dev.huck.raft.api.spi.ServiceProxyFactory;
     uses dev.huck.raft.api.spi.TransportProvider;
 }

@@ -1,4 +1,4 @@
-/** Builds state machines for small data from a plain object and its commands, with JSON snapshots. */
+/** Builds state machines for small data from a plain object with JSON snapshots, and typed services. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.json {
     requires transitive dev.huck.raft.api;
@@ -7,7 +7,11 @@ module dev.huck.json {
     requires com.fasterxml.jackson.databind;
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.datatype.jsr310;
+    requires jdk.unsupported;
     requires static org.jspecify;
 
     exports dev.huck.json;
+
+    provides dev.huck.raft.api.spi.ServiceProxyFactory with
+            dev.huck.json.JsonServiceProxyFactory;
 }

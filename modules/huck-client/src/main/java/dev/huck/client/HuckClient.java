@@ -197,6 +197,12 @@ public final class HuckClient implements Client {
         return new ExactlyOnceClient(this::connection, timeout);
     }
 
+    /** {@inheritDoc} The proxy uses this client's timeout. */
+    @Override
+    public <T> T as(Class<T> service) {
+        return as(service, timeout);
+    }
+
     private Client connection(Optional<String> leader) throws IOException {
         try {
             return nodes.connect(leader, null, (node, to) -> {})

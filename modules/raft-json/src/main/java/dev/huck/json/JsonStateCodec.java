@@ -26,7 +26,7 @@ final class JsonStateCodec {
      * Lifts Jackson's read limits, which are lower than the limits on commands, so that every snapshot can be read
      * back.
      */
-    private static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
+    static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
             .maxNameLength(Integer.MAX_VALUE)
             .maxStringLength(Integer.MAX_VALUE)
             .maxNumberLength(Integer.MAX_VALUE)
@@ -39,7 +39,7 @@ final class JsonStateCodec {
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .addModules(new JavaTimeModule(), new Jdk8Module(), new RecordKeyModule())
+            .addModules(new JavaTimeModule(), new Jdk8Module(), new RecordKeyModule(), SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
             .addModules(new RestoreHintModule(), new DeterministicOrderModule())
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)

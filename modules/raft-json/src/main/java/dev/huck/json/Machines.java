@@ -1,11 +1,55 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.DiskState;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import java.util.function.Consumer;
 
-/** Creates state machines from an object that holds the state, and functions for the commands. */
+/** Creates state machines from an object that holds the state, and an interface or functions for the commands. */
 public final class Machines {
     private Machines() {}
+
+    /**
+     * Creates a state machine that serves the methods of an interface, to
+     * {@linkplain dev.huck.raft.api.Client#as(Class) proxies} and as commands to Redis clients:
+     *
+     * <pre>{@code
+     * public interface Bank {
+     *     @Write Receipt transfer(String from, String to, long amount) throws Overdrawn;
+     *     @Read long balance(String account);
+     * }
+     *
+     * Machines.of(Bank.class, new Accounts());
+     * }</pre>
+     *
+     * <p>Parameters and results are primitives, {@code String}, {@code UUID}, {@code BigInteger}, {@code BigDecimal},
+     * the values of {@code java.time}, enums, and records, arrays, {@code List}, {@code Set}, {@code Collection},
+     * {@code Map} and {@code Optional} of these. The implementation gets time, random numbers and messages from
+     * {@link CallContext}. Mark later additions with {@link dev.huck.raft.api.Since}. Compile with {@code -parameters},
+     * so that help and errors name the parameters.
+     *
+     * <p>The implementation's fields are the state, which is saved as {@link #json} describes. If the implementation is
+     * a {@link DiskState}, then so is the state machine, and the implementation saves its state itself.
+     *
+     * @param service the interface, whose methods are marked {@link dev.huck.raft.api.Write} or
+     *     {@link dev.huck.raft.api.Read}
+     * @param implementation the initial state, a new object for each state machine
+     * @param <T> the interface
+     * @return the state machine
+     * @throws HuckException.StartFailed if a method or the state can't be supported; the message names the method or
+     *     field
+     */
+    public static <T> Machine of(Class<T> service, T implementation) {
+        ServiceInterface methods;
+        try {
+            methods = ServiceInterface.of(service);
+        } catch (IllegalArgumentException e) {
+            throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
+        }
+        return implementation instanceof DiskState store
+                ? new DiskServiceMachine(methods, store)
+                : new JsonServiceMachine(methods, service.cast(implementation));
+    }
 
     /**
      * Creates a state machine for small data. Its snapshots are written as JSON, and commands wait while a snapshot is
@@ -33,7 +77,7 @@ public final class Machines {
      * @param declare declares the commands
      * @param <S> the state's class
      * @return the state machine
-     * @throws dev.huck.raft.api.HuckException.StartFailed if the state can't be written as JSON and read back
+     * @throws HuckException.StartFailed if the state can't be written as JSON and read back
      */
     public static <S> Machine json(S state, Consumer<Commands<S>> declare) {
         Commands<S> commands = new Commands<>(state);

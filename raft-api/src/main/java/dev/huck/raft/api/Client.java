@@ -1,5 +1,8 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.ServiceProxyFactory;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -64,6 +67,44 @@ public interface Client extends AutoCloseable {
      */
     default CompletionStage<Answer> ask(Command command) {
         return send(command).thenApply(Answer::of);
+    }
+
+    /**
+     * Returns a proxy for a typed service: an interface whose methods are marked {@link Write} or {@link Read}, and
+     * which the nodes serve with {@code Machines.of}. Needs the artifact {@code dev.huck:raft-json}.
+     *
+     * <p>The proxy retries each call, over leader changes too, and the cluster executes each write once. The writes of
+     * one proxy take effect in the order of the calls, and its reads see its earlier writes. A method that returns a
+     * {@link CompletionStage} does not block. The proxy is thread-safe. Keep it, because each proxy opens a session.
+     *
+     * <p>A call fails with the exceptions that its method declares, with a {@link CommandException} for any other error
+     * reply, with {@link HuckException.Busy} if it was not executed within 30 seconds, or with
+     * {@link HuckException.OutcomeUnknown} if it is a write that may have been executed once.
+     *
+     * @param service the service's interface
+     * @param <T> the service's interface
+     * @return the proxy, which works until this client is closed
+     * @throws IllegalArgumentException if a method can't be supported; the message names the method
+     * @throws IllegalStateException if {@code raft-json} is missing
+     */
+    default <T> T as(Class<T> service) {
+        return as(service, Duration.ofSeconds(30));
+    }
+
+    /**
+     * Like {@link #as(Class)}, with another timeout.
+     *
+     * @param service the service's interface
+     * @param timeout how long a call is retried; an attempt that has begun is still awaited
+     * @param <T> the service's interface
+     * @return the proxy, which works until this client is closed
+     */
+    default <T> T as(Class<T> service, Duration timeout) {
+        return Providers.all(ServiceProxyFactory.class).stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("a proxy for " + service.getName()
+                        + " needs the artifact dev.huck:raft-json: add it to the class path or module path"))
+                .create(service, this, timeout);
     }
 
     /**

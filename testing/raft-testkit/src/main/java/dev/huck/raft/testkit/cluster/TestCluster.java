@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ public final class TestCluster
     private final Supplier<? extends Machine> machine;
     private Consumer<Options.Builder> change = nothing -> {};
     private final List<Options> options = new ArrayList<>();
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
     /** Null while the cluster is not started. */
     private @Nullable Path folder;
 
@@ -222,6 +223,20 @@ public final class TestCluster
                     || !error.message().matches("(?s)(TRY|CLUSTERDOWN|BUSY) .*");
         });
         return reply[0];
+    }
+
+    /**
+     * Returns a proxy for a {@linkplain Client#as(Class) typed service}, which follows the leader.
+     *
+     * @param service the service's interface
+     * @param <T> the service's interface
+     * @return the proxy
+     */
+    public <T> T as(Class<T> service) {
+        return new LeaderFollowingClient(() -> nodes.stream()
+                        .filter(node -> node instanceof RaftNode raft && raft.leads())
+                        .findFirst())
+                .as(service, TIMEOUT);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.huck.raft.testkit.sim.UserStateMachineSimSetup;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.storm.program.StormProgram;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -103,6 +104,26 @@ public final class Storm {
      */
     public Storm programs(Function<? super RandomGenerator, ? extends List<? extends StormProgram>> make) {
         return new Storm(machines, commands, make, first, count, stateEvery, comparesStates, faults);
+    }
+
+    /**
+     * Adds three clients of a {@linkplain dev.huck.raft.api.Client#as(Class) typed service} to the programs. Each client
+     * repeats a step with a proxy of its own: {@code calls(Bank.class, (bank, random) -> bank.transfer(…))}. A read may
+     * be stale, because some simulated clusters use the lowest consistency level.
+     *
+     * @param service the service's interface
+     * @param step calls the service, and may check the results
+     * @param <T> the service's interface
+     * @return the storm
+     */
+    public <T> Storm calls(Class<T> service, ServiceCalls<T> step) {
+        return programs(random -> {
+            List<StormProgram> all = new ArrayList<>(programs == null ? List.of() : programs.apply(random));
+            for (int client = 0; client < 3; client++) {
+                all.add(new ServiceCallProgram<>(service, step, random.nextLong()));
+            }
+            return all;
+        });
     }
 
     /**
@@ -205,12 +226,20 @@ public final class Storm {
         if (commands == null && programs == null) {
             throw new IllegalStateException("call commands(…) or programs(…) before you run a storm");
         }
-        return new UserStateMachineSimSetup(
-                        machines,
-                        commands,
-                        programs == null ? random -> List.of() : programs,
-                        stateEvery,
-                        comparesStates)
-                .run(SimulationRunSpec.of(seed).withFaults(faults), trace);
+        List<StormProgram> started = new ArrayList<>();
+        Function<RandomGenerator, List<StormProgram>> start = random -> {
+            started.addAll(programs == null ? List.of() : programs.apply(random));
+            return started;
+        };
+        try {
+            return new UserStateMachineSimSetup(machines, commands, start, stateEvery, comparesStates)
+                    .run(SimulationRunSpec.of(seed).withFaults(faults), trace);
+        } finally {
+            for (StormProgram program : started) {
+                if (program instanceof ServiceCallProgram<?> calls) {
+                    calls.abort();
+                }
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
@@ -78,6 +79,15 @@ public final class UserProgramSimClient {
 
     private int firstConnectionNumber(int index) {
         return number * 100_000 + index * 10_000;
+    }
+
+    private static Result result(SimReply reply) {
+        String text = reply.text();
+        byte[] bytes = reply.bytes();
+        if (text != null) {
+            return reply.isError() ? new Result.Error(text) : new Result.Simple(text);
+        }
+        return bytes == null ? new Result.Nil() : new Result.Bulk(bytes);
     }
 
     private void checked(Runnable step) {
@@ -187,7 +197,7 @@ public final class UserProgramSimClient {
             } else {
                 pendingCommand = null;
                 answeredCount++;
-                checked(() -> program.answered(index, command, text, world.now()));
+                checked(() -> program.received(index, command, result(reply), world.now()));
             }
         }
 

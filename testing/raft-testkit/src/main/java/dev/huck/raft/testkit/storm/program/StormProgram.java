@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.storm.program;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,23 @@ public interface StormProgram {
      * @param nanos as in {@link #next}
      */
     void answered(int connection, Command command, @Nullable String answer, long nanos);
+
+    /**
+     * Called when a command has been answered, for programs that need to recognize errors, or to read bytes that are
+     * not text. By default, it calls {@link #answered} with the reply's text.
+     *
+     * @param connection the connection's number
+     * @param command the command
+     * @param result an error, a byte string, nil, or the text of any other reply as a status
+     * @param nanos the simulated time
+     */
+    default void received(int connection, Command command, Result result, long nanos) {
+        if (result instanceof Result.Error error) {
+            answered(connection, command, error.message(), nanos);
+        } else {
+            answered(connection, command, result instanceof Result.Nil ? null : result.asString(), nanos);
+        }
+    }
 
     /**
      * Called when a command was refused, or the connection broke before the reply arrived. The command may have taken

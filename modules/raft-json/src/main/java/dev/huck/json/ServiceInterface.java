@@ -1,0 +1,92 @@
+package dev.huck.json;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Read;
+import dev.huck.raft.api.Write;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The checked methods of a typed service, which nodes and proxies share. */
+final class ServiceInterface {
+    private static final ClassValue<ServiceInterface> CACHE = new ClassValue<>() {
+        @Override
+        protected ServiceInterface computeValue(Class<?> type) {
+            return new ServiceInterface(type);
+        }
+    };
+
+    private final Map<String, ServiceMethod> byCommand = new TreeMap<>();
+    private final Map<Method, ServiceMethod> byMethod = new HashMap<>();
+
+    private ServiceInterface(Class<?> type) {
+        if (!type.isInterface() || type.isSealed()) {
+            throw new IllegalArgumentException(type.getName() + " must be an interface that is not sealed");
+        }
+        Method[] methods = type.getMethods();
+        Arrays.sort(methods, Comparator.comparing(Method::toString));
+        for (Method method : methods) {
+            try {
+                add(type, method);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        type.getSimpleName() + "." + method.getName() + " is not supported: " + e.getMessage(), e);
+            }
+        }
+        if (byCommand.isEmpty()) {
+            throw new IllegalArgumentException(type.getName() + " has no method that is marked @Write or @Read");
+        }
+    }
+
+    /**
+     * Returns the methods of an interface.
+     *
+     * @throws IllegalArgumentException if a method can't be supported; the message names the method
+     */
+    static ServiceInterface of(Class<?> type) {
+        return CACHE.get(type);
+    }
+
+    private void add(Class<?> type, Method method) {
+        boolean isWrite = method.isAnnotationPresent(Write.class);
+        boolean isRead = method.isAnnotationPresent(Read.class);
+        if (method.isBridge() || (!isWrite && !isRead && !Modifier.isAbstract(method.getModifiers()))) {
+            return;
+        }
+        if (isWrite == isRead || Modifier.isStatic(method.getModifiers())) {
+            throw new IllegalArgumentException("it must be an instance method with either @Write or @Read");
+        }
+        ServiceMethod checked = new ServiceMethod(type, method);
+        if (byCommand.put(checked.name(), checked) != null) {
+            throw new IllegalArgumentException(
+                    "another method is the command '" + checked.name() + "' too: rename one of the methods");
+        }
+        byMethod.put(method, checked);
+    }
+
+    /** Returns the methods, sorted by name. */
+    Collection<ServiceMethod> methods() {
+        return byCommand.values();
+    }
+
+    @Nullable
+    ServiceMethod find(Command command) {
+        return byCommand.get(command.name());
+    }
+
+    @Nullable
+    ServiceMethod find(Method method) {
+        return byMethod.get(method);
+    }
+
+    /** Returns the newest version that the interface names. */
+    int newestVersion() {
+        return methods().stream().mapToInt(ServiceMethod::newestVersion).max().orElse(1);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Decides which types a typed service can send, and which version of the service a type or a value needs. */
+final class ServiceTypes {
+    private static final TypeFactory TYPES = TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
+
+    private static final Set<Class<?>> INTEGERS = Set.of(
+            long.class, Long.class, int.class, Integer.class, short.class, Short.class, byte.class, Byte.class);
+    private static final Set<Class<?>> OTHER_LITERALS = Set.of(
+            boolean.class,
+            Boolean.class,
+            double.class,
+            Double.class,
+            float.class,
+            Float.class,
+            BigInteger.class,
+            BigDecimal.class);
+    private static final Set<Class<?>> TEXTS = Set.of(
+            String.class,
+            char.class,
+            Character.class,
+            UUID.class,
+            Duration.class,
+            Instant.class,
+            LocalDate.class,
+            LocalDateTime.class,
+            LocalTime.class,
+            MonthDay.class,
+            OffsetDateTime.class,
+            OffsetTime.class,
+            Period.class,
+            Year.class,
+            YearMonth.class,
+            ZoneId.class,
+            ZoneOffset.class,
+            ZonedDateTime.class);
+    private static final Set<Class<?>> CONTAINERS =
+            Set.of(Collection.class, List.class, Set.class, Map.class, Optional.class);
+
+    private ServiceTypes() {}
+
+    static boolean isInteger(JavaType type) {
+        return INTEGERS.contains(type.getRawClass());
+    }
+
+    /** Whether a type's JSON is a string, other than the Base64 of bytes. */
+    static boolean isText(JavaType type) {
+        return type.isEnumType() || TEXTS.contains(type.getRawClass());
+    }
+
+    /**
+     * Checks a type, and returns the newest version that has added a part of it.
+     *
+     * @throws IllegalArgumentException if the type can't be sent
+     */
+    static int check(JavaType type) {
+        return check(type, new HashSet<>());
+    }
+
+    private static int check(JavaType type, Set<JavaType> seen) {
+        Class<?> raw = type.getRawClass();
+        if (!seen.add(type) || isInteger(type) || OTHER_LITERALS.contains(raw) || TEXTS.contains(raw)) {
+            return 1;
+        }
+        if (type.isArrayType() || CONTAINERS.contains(raw)) {
+            JavaType key = type.getKeyType();
+            if (key != null && !isInteger(key) && !isText(key)) {
+                throw new IllegalArgumentException("a map's keys must be text, integers, enums or times, not "
+                        + key.toCanonical() + ": use a list of records");
+            }
+            return Math.max(key == null ? 1 : check(key, seen), check(type.getContentType(), seen));
+        }
+        if (!raw.isEnum() && !raw.isRecord()) {
+            throw new IllegalArgumentException(type.toCanonical() + " can't be sent: use primitives, String, java.time,"
+                    + " enums, records, arrays, and List, Set, Map or Optional with their element types");
+        }
+        if (!raw.getName().startsWith("java.")) {
+            requireOpen(raw);
+        }
+        int newest = 1;
+        for (Field field : members(raw)) {
+            int content = raw.isEnum() ? 1 : check(typeOf(field, type), seen);
+            newest = Math.max(newest, Math.max(SinceModule.since(field), content));
+        }
+        return newest;
+    }
+
+    static void requireOpen(Class<?> type) {
+        String name = type.getPackageName();
+        if (!type.getModule().isOpen(name, ServiceTypes.class.getModule())
+                || !type.getModule().isOpen(name, JsonMapper.class.getModule())) {
+            throw new IllegalArgumentException(type.getName() + " is not accessible: add 'opens " + name
+                    + ";' to the declaration of " + type.getModule());
+        }
+    }
+
+    /** Returns the constants of an enum, or the fields of a record. */
+    private static List<Field> members(Class<?> type) {
+        return Arrays.stream(type.getDeclaredFields())
+                .filter(field -> type.isEnum() ? field.isEnumConstant() : !Modifier.isStatic(field.getModifiers()))
+                .toList();
+    }
+
+    private static JavaType typeOf(Field field, JavaType owner) {
+        return TYPES.resolveMemberType(field.getGenericType(), owner.getBindings());
+    }
+
+    /** Returns the oldest version of the service that can read a valid value. */
+    static int versionNeeded(JavaType type, JsonNode value) {
+        int needed = 1;
+        if (type.isEnumType() || type.isRecordType()) {
+            for (Field field : members(type.getRawClass())) {
+                JsonNode component = value.get(field.getName());
+                if (component != null) {
+                    needed = Math.max(needed, versionNeeded(typeOf(field, type), component));
+                }
+                // Jackson ignores white space around the name of a constant.
+                if (component != null || value.asText().trim().equals(field.getName())) {
+                    needed = Math.max(needed, SinceModule.since(field));
+                }
+            }
+        } else if (type.isReferenceType()) {
+            needed = versionNeeded(type.getContentType(), value);
+        } else if (type.isContainerType()) {
+            for (Iterator<String> keys = value.fieldNames(); keys.hasNext(); ) {
+                needed = Math.max(needed, versionNeeded(type.getKeyType(), TextNode.valueOf(keys.next())));
+            }
+            for (JsonNode element : value) {
+                needed = Math.max(needed, versionNeeded(type.getContentType(), element));
+            }
+        }
+        return needed;
+    }
+}

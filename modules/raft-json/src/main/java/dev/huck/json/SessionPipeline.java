@@ -1,0 +1,347 @@
+package dev.huck.json;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Answer.Outcome;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.ExactlyOnceClient;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Result;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends commands in order over a {@link Client}, and retries them, while a session makes each write take effect once
+ * (dissertation §6.3). Unlike {@link ExactlyOnceClient}, it has many commands in flight and blocks no thread.
+ *
+ * <p>Calls are completed from the head of the queue. When the head has failed, nothing more is sent until all attempts
+ * are answered. Then all calls without a result are sent again, with their old sequence numbers. A call that is given
+ * up can't take effect after a later write, because that write acknowledges its number.
+ *
+ * <p>Thread-safe. Neither the client nor a caller's callback is called while the lock is held.
+ */
+final class SessionPipeline {
+    private static final int MAX_IN_FLIGHT = 256;
+    private static final long MIN_BACKOFF_MILLIS = 5;
+    private static final long MAX_BACKOFF_MILLIS = 200;
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(3650);
+    private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
+
+    private final Client client;
+    private final long timeoutNanos;
+
+    /** The calls whose attempts were sent, oldest first. They precede the unsent calls. */
+    private final Deque<Call> sent = new ArrayDeque<>();
+
+    private final Deque<Call> unsent = new ArrayDeque<>();
+
+    /** The session's id; 0 if no session is open. */
+    private long session;
+
+    private long lastNumber;
+
+    /** The number of the last write that was completed or given up. */
+    private long lastCompleted;
+
+    private int inFlight;
+    private boolean isOpening;
+    private @Nullable Answer openAnswer;
+    private boolean isPaused;
+
+    /** Whether a thread is sending. Only one thread does, so that the client gets the commands in order. */
+    private boolean isSending;
+
+    private long backoffMillis;
+
+    /** One of the client's futures. Futures derived from it refuse to block the client's own threads. */
+    private volatile @Nullable CompletableFuture<?> clientFuture;
+
+    private static final class Call {
+        final Command command;
+        final boolean isWrite;
+        final long deadline;
+        final CompletableFuture<Result> future = new CompletableFuture<>();
+
+        /** A write's sequence number in the current session; 0 until the write is sent. */
+        long number;
+
+        boolean mayBeExecuted;
+
+        /** The answer to the latest attempt; null while that attempt is in flight. */
+        @Nullable
+        Answer answer;
+
+        Call(Command command, boolean isWrite, long deadline) {
+            this.command = command;
+            this.isWrite = isWrite;
+            this.deadline = deadline;
+        }
+    }
+
+    SessionPipeline(Client client, Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
+        }
+        this.client = client;
+        timeoutNanos = (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
+    }
+
+    /** Sends a command. The future fails with a {@link HuckException} if the command gets no result. */
+    CompletableFuture<Result> submit(Command command, boolean isWrite) {
+        return checked(enqueue(command, isWrite).future);
+    }
+
+    /** Sends a command and waits for its result, or throws a {@link HuckException}. */
+    Result execute(Command command, boolean isWrite) {
+        Call call = enqueue(command, isWrite);
+        try {
+            return (call.future.isDone() ? call.future : checked(call.future)).get();
+        } catch (ExecutionException e) {
+            Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
+            failure.fillInStackTrace();
+            throw (HuckException) failure;
+        } catch (InterruptedException e) {
+            call.future.cancel(false);
+            Thread.currentThread().interrupt();
+            throw failure(call, isWrite, "the caller was interrupted");
+        }
+    }
+
+    private Call enqueue(Command command, boolean isWrite) {
+        Call call = new Call(command, isWrite, System.nanoTime() + timeoutNanos);
+        synchronized (this) {
+            unsent.add(call);
+        }
+        advance();
+        return call;
+    }
+
+    private CompletableFuture<Result> checked(CompletableFuture<Result> future) {
+        CompletableFuture<?> template = clientFuture;
+        CompletableFuture<Result> checked =
+                template == null ? new CompletableFuture<>() : template.newIncompleteFuture();
+        var unused = future.whenComplete((result, failure) -> {
+            if (failure == null) {
+                checked.complete(result);
+            } else {
+                checked.completeExceptionally(failure);
+            }
+        });
+        return checked;
+    }
+
+    /**
+     * Sends and completes calls until there is nothing to do, unless another thread is sending. Callbacks run last,
+     * because a callback may wait for another call.
+     */
+    private void advance() {
+        List<Runnable> completions = new ArrayList<>();
+        List<Runnable> attempts = new ArrayList<>();
+        do {
+            synchronized (this) {
+                if (isSending && attempts.isEmpty()) {
+                    return;
+                }
+                attempts.clear();
+                completeOpening(completions);
+                completeAnswered(completions);
+                planAttempts(attempts);
+                isSending = !attempts.isEmpty();
+            }
+            attempts.forEach(Runnable::run);
+        } while (!attempts.isEmpty());
+        completions.forEach(Runnable::run);
+    }
+
+    private void completeAnswered(List<Runnable> completions) {
+        for (Call head = sent.peek(); head != null && head.answer != null; head = sent.peek()) {
+            Call call = head;
+            Answer answer = head.answer;
+            if (!isResult(answer)) {
+                if (inFlight == 0) {
+                    prepareRetries(answer, completions);
+                }
+                return;
+            }
+            sent.remove();
+            backoffMillis = 0;
+            lastCompleted = Math.max(lastCompleted, call.number);
+            completions.add(() -> call.future.complete(answer.result()));
+        }
+    }
+
+    private static boolean isResult(Answer answer) {
+        return answer.outcome() == Outcome.ANSWERED && !error(answer).startsWith("GAP ");
+    }
+
+    private static String error(Answer answer) {
+        return answer.result() instanceof Result.Error error ? error.message() : "";
+    }
+
+    /** Moves all calls back into the queue of unsent calls, after the oldest call has failed. */
+    private void prepareRetries(Answer failure, List<Runnable> completions) {
+        boolean isSessionEnded = error(failure).startsWith("NOSESSION ");
+        while (!sent.isEmpty()) {
+            Call call = sent.removeLast();
+            Answer answer = call.answer;
+            // A read is repeated even if it has a result, because it has not seen the writes that are repeated.
+            if (!call.isWrite || answer == null || !isResult(answer)) {
+                call.answer = null;
+            }
+            unsent.addFirst(call);
+        }
+        if (isSessionEnded) {
+            session = 0;
+            lastNumber = 0;
+            lastCompleted = 0;
+            unsent.removeIf(call -> {
+                call.number = 0;
+                return call.answer == null && call.mayBeExecuted && giveUp(call, "the session has ended", completions);
+            });
+        }
+        backOff(failure, completions);
+    }
+
+    /** Gives up the oldest calls if their time is over or a retry is useless, and delays the next attempt. */
+    private void backOff(Answer failure, List<Runnable> completions) {
+        String reason = error(failure);
+        boolean isClosed = reason.startsWith("CLUSTERDOWN the client ") && reason.contains(" is closed");
+        boolean isHopeless = isClosed || reason.startsWith("OOM ");
+        long now = System.nanoTime();
+        for (Call call = unsent.peek(); call != null && call.answer == null; call = unsent.peek()) {
+            if (!isHopeless && now - call.deadline < 0 && !call.future.isDone()) {
+                break;
+            }
+            giveUp(unsent.remove(), reason, completions);
+            lastCompleted = Math.max(lastCompleted, call.number);
+            isHopeless = isClosed;
+        }
+        if (backoffMillis > 0) {
+            isPaused = true;
+            CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS)
+                    .execute(this::resume);
+        }
+        backoffMillis = Math.min(Math.max(2 * backoffMillis, MIN_BACKOFF_MILLIS), MAX_BACKOFF_MILLIS);
+    }
+
+    private void resume() {
+        synchronized (this) {
+            isPaused = false;
+        }
+        advance();
+    }
+
+    private static boolean giveUp(Call call, String reason, List<Runnable> completions) {
+        HuckException failure = failure(call, call.mayBeExecuted, reason);
+        return completions.add(() -> call.future.completeExceptionally(failure));
+    }
+
+    private static HuckException failure(Call call, boolean mayBeExecuted, String reason) {
+        String name = call.command.name();
+        return mayBeExecuted
+                ? new HuckException.OutcomeUnknown("UNKNOWN '" + name + "' may have been executed once: " + reason)
+                : new HuckException.Busy("BUSY '" + name + "' was not executed: " + reason);
+    }
+
+    private void planAttempts(List<Runnable> attempts) {
+        Call head = sent.peek();
+        if (isPaused || isOpening || (head != null && head.answer != null)) {
+            return;
+        }
+        for (Call next = unsent.peek(); next != null && sent.size() < MAX_IN_FLIGHT; next = unsent.peek()) {
+            Call call = next;
+            if (call.answer != null) {
+                sent.add(unsent.remove());
+                // The write has its result from an earlier attempt. The empty step makes the caller look at it.
+                attempts.add(() -> {});
+            } else if (call.isWrite && session == 0) {
+                if (sent.isEmpty()) {
+                    isOpening = true;
+                    attempts.add(() -> ask(OPEN, this::onOpenAnswered));
+                }
+                return;
+            } else {
+                sent.add(unsent.remove());
+                inFlight++;
+                Command command = call.isWrite ? inSession(call) : call.command;
+                attempts.add(() -> ask(command, answer -> onAnswered(call, answer)));
+            }
+        }
+    }
+
+    private Command inSession(Call call) {
+        if (call.number == 0) {
+            call.number = ++lastNumber;
+        }
+        Object[] words = new Object[6 + call.command.count()];
+        words[0] = "SESSION";
+        words[1] = "DO";
+        words[2] = session;
+        words[3] = call.number;
+        words[4] = lastCompleted + 1;
+        words[5] = call.command.name();
+        for (int i = 0; i < call.command.count(); i++) {
+            words[6 + i] = call.command.bytes(i);
+        }
+        return Command.of("RAFT", words);
+    }
+
+    private void ask(Command command, Consumer<Answer> action) {
+        CompletionStage<Answer> stage;
+        try {
+            stage = client.ask(command);
+        } catch (RuntimeException e) {
+            stage = CompletableFuture.failedStage(e);
+        }
+        if (clientFuture == null) {
+            clientFuture = stage.toCompletableFuture();
+        }
+        stage.whenComplete((answer, failure) -> action.accept(
+                failure == null ? answer : new Answer(new Result.Error("UNKNOWN " + failure), Outcome.UNKNOWN)));
+    }
+
+    private void onAnswered(Call call, Answer answer) {
+        synchronized (this) {
+            inFlight--;
+            call.answer = answer;
+            call.mayBeExecuted |= call.isWrite && answer.outcome() == Outcome.UNKNOWN;
+        }
+        advance();
+    }
+
+    private void onOpenAnswered(Answer answer) {
+        synchronized (this) {
+            openAnswer = answer;
+        }
+        advance();
+    }
+
+    private void completeOpening(List<Runnable> completions) {
+        Answer answer = openAnswer;
+        if (answer == null) {
+            return;
+        }
+        openAnswer = null;
+        isOpening = false;
+        if (answer.result() instanceof Result.Int id) {
+            session = id.value();
+            backoffMillis = 0;
+        } else if (answer.outcome() == Outcome.ANSWERED) {
+            // An error such as NOAUTH is the result of the write that needs the session.
+            Call call = unsent.remove();
+            completions.add(() -> call.future.complete(answer.result()));
+        } else {
+            backOff(answer, completions);
+        }
+    }
+}

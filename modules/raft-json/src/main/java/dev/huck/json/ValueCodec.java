@@ -1,0 +1,254 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the values of one parameter or result. Integers, bytes and text are sent as a Redis user would type them,
+ * and other values as JSON. These forms are stored in logs, so they must not change.
+ */
+final class ValueCodec {
+    /** Parsing a longer number takes so long that it would delay every node. */
+    private static final int MAX_NUMBER_LENGTH = 10_000;
+
+    private static final Map<Integer, JsonMapper> MAPPERS = new ConcurrentHashMap<>();
+    static final JsonMapper JSON = mapper(Integer.MAX_VALUE);
+
+    private enum Form {
+        INTEGER,
+        BOOLEAN,
+        STRING,
+        BYTES,
+        /** A JSON string without its quotes. */
+        TEXT,
+        JSON
+    }
+
+    private final JavaType type;
+    private final Form form;
+    private final int newestVersion;
+    private final ObjectReader argumentReader;
+    private final ObjectReader resultReader;
+
+    /** Creates a codec, or throws {@link IllegalArgumentException} if the type can't be sent. */
+    ValueCodec(JavaType type) {
+        this.type = type;
+        newestVersion = ServiceTypes.check(type);
+        form = form(type);
+        argumentReader = JSON.readerFor(type);
+        // A client may be older than the nodes.
+        resultReader = argumentReader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    private static Form form(JavaType type) {
+        if (type.hasRawClass(String.class)) {
+            return Form.STRING;
+        }
+        if (type.hasRawClass(byte[].class)) {
+            return Form.BYTES;
+        }
+        if (type.hasRawClass(boolean.class) || type.hasRawClass(Boolean.class)) {
+            return Form.BOOLEAN;
+        }
+        if (ServiceTypes.isInteger(type)) {
+            return Form.INTEGER;
+        }
+        return ServiceTypes.isText(type) ? Form.TEXT : Form.JSON;
+    }
+
+    /** Returns the mapper that writes values as the given version of a service does. */
+    static JsonMapper mapper(int version) {
+        return MAPPERS.computeIfAbsent(version, ValueCodec::newMapper);
+    }
+
+    private static JsonMapper newMapper(int version) {
+        JsonFactory factory = JsonFactory.builder()
+                .streamReadConstraints(JsonStateCodec.NO_LIMITS
+                        .rebuild()
+                        .maxNumberLength(MAX_NUMBER_LENGTH)
+                        .build())
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                // JDK 17 and JDK 19 print some numbers with different digits.
+                .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                .build();
+        return JsonMapper.builder(factory)
+                .annotationIntrospector(NopAnnotationIntrospector.instance)
+                .visibility(PropertyAccessor.GETTER, Visibility.NONE)
+                .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                .visibility(PropertyAccessor.SETTER, Visibility.NONE)
+                .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .addModules(new JavaTimeModule(), new Jdk8Module(), new DeterministicOrderModule())
+                .addModule(new SinceModule(version))
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS, SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build();
+    }
+
+    int newestVersion() {
+        return newestVersion;
+    }
+
+    boolean isOptional() {
+        return type.isReferenceType();
+    }
+
+    /** Whether any bytes are a valid argument. */
+    boolean acceptsAnything() {
+        return form == Form.STRING || form == Form.BYTES;
+    }
+
+    /** Returns an argument in a form that {@link Command#of} takes. */
+    Object toArgument(Object value) {
+        return form == Form.TEXT || form == Form.JSON ? encode(value, JSON) : value;
+    }
+
+    private byte[] encode(Object value, JsonMapper json) {
+        try {
+            return form == Form.TEXT
+                    ? json.valueToTree(value).asText().getBytes(StandardCharsets.UTF_8)
+                    : json.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            // An IOException would count as a failure of the node.
+            throw new IllegalArgumentException("a " + type.toCanonical() + " can't be written as JSON", e);
+        }
+    }
+
+    /**
+     * Reads an argument as the given version of the service does.
+     *
+     * @throws IllegalArgumentException if the argument is invalid; the message says why
+     */
+    Object fromArgument(Command command, int position, int version) {
+        try {
+            Object value =
+                    switch (form) {
+                        case STRING -> command.string(position);
+                        case INTEGER -> narrow(command.integer(position));
+                        case BYTES, BOOLEAN, TEXT, JSON -> decode(command.bytes(position), argumentReader);
+                    };
+            if (version < newestVersion && ServiceTypes.versionNeeded(type, tree(command, position)) > version) {
+                throw new IllegalArgumentException("it needs a newer version than " + version);
+            }
+            return value;
+        } catch (CommandException e) {
+            throw new IllegalArgumentException("it is not an integer or out of range", e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(describe(e), e);
+        }
+    }
+
+    private JsonNode tree(Command command, int position) throws IOException {
+        return form == Form.TEXT ? TextNode.valueOf(command.string(position)) : JSON.readTree(command.bytes(position));
+    }
+
+    private String describe(IOException e) {
+        if (e instanceof UnrecognizedPropertyException unknown) {
+            return "it has the unknown field '" + unknown.getPropertyName() + "'";
+        }
+        String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+        return "it is not a " + type.getRawClass().getSimpleName() + (form == Form.JSON ? " in JSON: " : ": ")
+                + String.valueOf(reason).lines().findFirst().orElse("");
+    }
+
+    private Object narrow(long value) {
+        Class<?> raw = type.getRawClass();
+        if (raw == long.class || raw == Long.class) {
+            return value;
+        }
+        Number narrowed;
+        if (raw == int.class || raw == Integer.class) {
+            narrowed = (int) value;
+        } else if (raw == short.class || raw == Short.class) {
+            narrowed = (short) value;
+        } else {
+            narrowed = (byte) value;
+        }
+        if (narrowed.longValue() != value) {
+            throw new IllegalArgumentException("it is out of range for " + raw.getSimpleName());
+        }
+        return narrowed;
+    }
+
+    private Object decode(byte[] bytes, ObjectReader reader) throws IOException {
+        if (form == Form.BYTES) {
+            return bytes;
+        }
+        Object value = form == Form.JSON ? reader.readValue(bytes) : parse(bytes, reader);
+        if (value == null) {
+            throw new IllegalArgumentException("it is empty or null");
+        }
+        return value;
+    }
+
+    private @Nullable Object parse(byte[] bytes, ObjectReader reader) throws IOException {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (form == Form.BOOLEAN) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
+                case "true", "1" -> true;
+                case "false", "0" -> false;
+                default -> throw new IllegalArgumentException("it is neither true nor false");
+            };
+        }
+        return form == Form.STRING ? text : reader.readValue(TextNode.valueOf(text));
+    }
+
+    /** Writes a result as the given version of the service does. The reply shares no object with the result. */
+    void writeResult(Object value, int version, Reply reply) {
+        switch (form) {
+            case INTEGER -> reply.integer(((Number) value).longValue());
+            case BOOLEAN -> reply.bool((Boolean) value);
+            case STRING -> reply.text((String) value);
+            // A reply may keep a large array, which the state may change later.
+            case BYTES -> reply.bulk(((byte[]) value).clone());
+            case TEXT, JSON -> reply.bulk(encode(value, version < newestVersion ? mapper(version) : JSON));
+        }
+    }
+
+    /** Reads a result that is neither nil nor an error. */
+    Object fromResult(Result result) throws IOException {
+        if (result instanceof Result.Int number && form == Form.INTEGER) {
+            return narrow(number.value());
+        }
+        if (result instanceof Result.Int number && form == Form.BOOLEAN) {
+            return number.value() != 0;
+        }
+        if (result instanceof Result.Bool flag && form == Form.BOOLEAN) {
+            return flag.value();
+        }
+        return decode(
+                result instanceof Result.Bulk bulk
+                        ? bulk.bytes()
+                        : result.asString().getBytes(StandardCharsets.UTF_8),
+                resultReader);
+    }
+}

@@ -1,0 +1,156 @@
+package dev.huck.json;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The test answers each attempt itself. */
+@Timeout(30)
+class SessionPipelineTest {
+    private record Attempt(String words, CompletableFuture<Answer> answer) {}
+
+    private final BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
+    private SessionPipeline pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1));
+
+    private final class ScriptedClient implements Client {
+        @Override
+        public CompletionStage<Result> send(Command command) {
+            String words = IntStream.range(0, command.count())
+                    .mapToObj(i -> " " + command.string(i))
+                    .collect(Collectors.joining("", command.name(), ""));
+            Attempt attempt = new Attempt(words.replace("raft SESSION ", ""), new CompletableFuture<>());
+            attempts.add(attempt);
+            return attempt.answer().thenApply(Answer::result);
+        }
+
+        @Override
+        public CompletionStage<Result> send(ReadOptions options, Command command) {
+            return send(command);
+        }
+
+        @Override
+        public long lastIndex() {
+            return 0;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private void answer(String expected, Result result) throws InterruptedException {
+        Attempt attempt = attempts.take();
+        assertEquals(expected, attempt.words());
+        attempt.answer().complete(Answer.of(result));
+    }
+
+    private void answer(String expected, long value) throws InterruptedException {
+        answer(expected, new Result.Int(value));
+    }
+
+    private void answer(String expected, String error) throws InterruptedException {
+        answer(expected, new Result.Error(error));
+    }
+
+    private CompletableFuture<Result> write(String name) {
+        return pipeline.submit(Command.of(name), true);
+    }
+
+    private static void assertFails(Class<? extends HuckException> expected, CompletableFuture<Result> call) {
+        assertInstanceOf(
+                expected, assertThrows(CompletionException.class, call::join).getCause());
+    }
+
+    @Test
+    void retriesKeepTheirNumbersAndAReadBehindThemIsRepeated() throws InterruptedException {
+        CompletableFuture<Result> first = write("a");
+        CompletableFuture<Result> second = write("b");
+        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "UNKNOWN the leader changed");
+        answer("DO 7 2 1 b", "GAP session 7 waits for number 1");
+        answer("get", 0);
+        answer("DO 7 1 1 a", 1);
+        answer("DO 7 2 1 b", 2);
+        answer("get", 2);
+        assertEquals(
+                List.of(1L, 2L, 2L),
+                Stream.of(first, second, read).map(call -> call.join().asLong()).toList());
+    }
+
+    @Test
+    void writeWithAResultIsNotSentAgain() throws InterruptedException {
+        CompletableFuture<Result> first = write("a");
+        CompletableFuture<Result> second = write("b");
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "UNKNOWN the reply was lost");
+        answer("DO 7 2 1 b", 2);
+        answer("DO 7 1 1 a", 1);
+        assertEquals(1, first.join().asLong());
+        assertEquals(2, second.join().asLong());
+        assertTrue(attempts.isEmpty());
+    }
+
+    @Test
+    void onlyWritesThatWereNotExecutedMoveToANewSession() throws InterruptedException {
+        CompletableFuture<Result> unknown = write("a");
+        CompletableFuture<Result> refused = write("b");
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "UNKNOWN the leader changed");
+        answer("DO 7 2 1 b", "CLUSTERDOWN no leader");
+        answer("DO 7 1 1 a", "NOSESSION session 7 is not open");
+        answer("DO 7 2 1 b", "NOSESSION session 7 is not open");
+        answer("OPEN", 8);
+        answer("DO 8 1 1 b", 1);
+        assertFails(HuckException.OutcomeUnknown.class, unknown);
+        assertEquals(1, refused.join().asLong());
+    }
+
+    @Test
+    void timeoutSaysWhetherTheWriteMayBeExecutedAndLaterWritesSkipItsNumber() throws InterruptedException {
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofNanos(1));
+        CompletableFuture<Result> unknown = write("a");
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "UNKNOWN the leader changed");
+        assertFails(HuckException.OutcomeUnknown.class, unknown);
+        CompletableFuture<Result> refused = write("b");
+        answer("DO 7 2 2 b", "CLUSTERDOWN no leader");
+        assertFails(HuckException.Busy.class, refused);
+    }
+
+    @Test
+    void errorAtOpeningTheSessionIsTheWritesResult() throws InterruptedException {
+        CompletableFuture<Result> call = write("a");
+        answer("OPEN", "NOAUTH Authentication required.");
+        assertEquals(new Result.Error("NOAUTH Authentication required."), call.join());
+    }
+
+    @Test
+    void interruptedWriteIsNotRetried() throws InterruptedException {
+        Thread.currentThread().interrupt();
+        assertThrows(HuckException.OutcomeUnknown.class, () -> pipeline.execute(Command.of("a"), true));
+        assertTrue(Thread.interrupted());
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "CLUSTERDOWN no leader");
+        assertTrue(attempts.isEmpty());
+    }
+}

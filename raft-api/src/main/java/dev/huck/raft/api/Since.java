@@ -1,0 +1,28 @@
+package dev.huck.raft.api;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks what a later version has added to a {@linkplain Client#as(Class) typed service}: a method, a record's
+ * component, an enum's constant, or a field of an exception or of the state. The highest number is the newest
+ * {@linkplain Machine#versions version} that the service supports.
+ *
+ * <p>Until every member supports that version, new nodes execute writes as the old nodes do: they refuse a call that
+ * uses the addition, and leave the addition out of results. A component or field that is null, zero, false or an empty
+ * {@code Optional} counts as not used.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.FIELD})
+public @interface Since {
+    /**
+     * Names the version that has added the element.
+     *
+     * @return the version; a service's first version is 1
+     */
+    int value();
+}
