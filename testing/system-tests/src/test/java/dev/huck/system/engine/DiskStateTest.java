@@ -1,10 +1,12 @@
 package dev.huck.system.engine;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
+import dev.huck.harness.FileBackedCounter;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
@@ -170,6 +172,18 @@ class DiskStateTest {
         assertContains("the node's other files are missing", assertThrows(HuckException.class, () -> open("b")));
         Files.move(folder.resolve("b/state"), folder.resolve("a/state"));
         assertEquals(WRITES, ask(open("a"), "get").asLong());
+    }
+
+    @Test
+    void backupDoesNotReplaceTheStateOfANodeWhoseNodeFileIsEmpty() throws Exception {
+        Node node = openAndFill("a");
+        Path backup = backUp(node);
+        node.close();
+        byte[] state = Files.readAllBytes(folder.resolve("a/state/counter"));
+        Files.write(folder.resolve("a/node"), new byte[0]);
+
+        assertThrows(HuckException.class, () -> open("a", options -> options.restore(backup)));
+        assertArrayEquals(state, Files.readAllBytes(folder.resolve("a/state/counter")));
     }
 
     @Test

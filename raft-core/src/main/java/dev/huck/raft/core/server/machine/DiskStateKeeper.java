@@ -252,6 +252,7 @@ public final class DiskStateKeeper {
 
     /** Returns a view of a checkpoint that is cancelled before the store is cleared or closed. */
     synchronized Snapshot track(Snapshot captured) {
+        cancelCheckpoint(); // The previous checkpoint is written, but its thread may not have discarded it yet.
         CancellableSnapshot tracked = new CancellableSnapshot(captured);
         checkpoint = tracked;
         return tracked;

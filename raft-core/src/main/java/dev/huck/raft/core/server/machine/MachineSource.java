@@ -53,6 +53,7 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
     /** Returns a state machine without data, into which a backup can be loaded on trial. */
     public Machine getEmpty() throws IOException {
         if (disk != null) {
+            disk.requireNoState();
             disk.clear();
         }
         return get();

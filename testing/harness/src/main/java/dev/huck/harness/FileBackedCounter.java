@@ -1,4 +1,4 @@
-package dev.huck.system.engine;
+package dev.huck.harness;
 
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Arity;
@@ -21,15 +21,18 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A counter whose state is one file, and which records the calls of its node. */
-final class FileBackedCounter implements Machine, DiskState {
+public final class FileBackedCounter implements Machine, DiskState {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final CommandTable commands = CommandTable.builder()
             .write("incr", Arity.atLeast(0), (context, command, reply) -> reply.integer(increment(command)))
             .read("get", Arity.arity(0), (context, command, reply) -> reply.integer(this.count))
             .build();
 
-    volatile boolean failsToCommit;
-    private Path file;
+    public volatile boolean failsToCommit;
+    /** Runs before a snapshot is written, and may block. */
+    public volatile Runnable beforeSnapshotWrite = () -> {};
+
+    private Path file = Path.of("");
     private long count;
     private long committedCount;
 
@@ -42,7 +45,8 @@ final class FileBackedCounter implements Machine, DiskState {
         return count;
     }
 
-    int calls(String name) {
+    /** Returns how often a method or the command {@code incr} was called. */
+    public int calls(String name) {
         return Collections.frequency(calls, name);
     }
 
@@ -100,7 +104,10 @@ final class FileBackedCounter implements Machine, DiskState {
     public Snapshot snapshot() {
         calls.add("snapshot");
         long captured = count;
-        return out -> out.writeLong(captured);
+        return out -> {
+            beforeSnapshotWrite.run();
+            out.writeLong(captured);
+        };
     }
 
     @Override
