@@ -1,6 +1,5 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
@@ -12,13 +11,15 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.node.AbstractNode;
 import dev.huck.raft.core.node.ClientServingComponents;
-import dev.huck.raft.core.node.SnapshotScheduler;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,13 +48,14 @@ final class RatisNode extends AbstractNode {
     private final RatisClusterAdmin members;
     private final RatisMembershipChanger changes;
     private final RatisServer ratis;
+    private final RatisStateMachineAdapter applier;
     private final ReplicatedMachine machine;
     private final ClusterInvitationHandler founder;
     private final AtomicBoolean closing = new AtomicBoolean();
     /** Whether this node was the most recent leader. Used only by {@link #onLeaderElected}. */
     private boolean wasLeader;
 
-    static RatisNode open(Options options, Supplier<? extends Machine> machines) {
+    static RatisNode open(Options options, Supplier<? extends Machine> supplier) {
         RatisUnsupportedFeatures.refuse(options);
         Path data = NodeIdentityFile.dataDirectory(options.directory());
         Options inside = options.toBuilder()
@@ -63,8 +65,10 @@ final class RatisNode extends AbstractNode {
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
         ProductionEnvironment environment = new ProductionEnvironment(inside, failureHandler(opened));
         Transport transport = null;
+        MachineSource machines = null;
         try {
             transport = environment.openTransport();
+            machines = MachineSource.open(supplier, environment);
             RatisNode node = new RatisNode(options.directory(), inside, environment, transport, machines);
             node.start();
             opened.complete(node);
@@ -73,6 +77,7 @@ final class RatisNode extends AbstractNode {
             throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
         } finally {
             if (!opened.isDone()) {
+                Optional.ofNullable(machines).ifPresent(MachineSource::close);
                 Optional.ofNullable(transport).ifPresent(Transport::close);
                 environment.close();
             }
@@ -84,21 +89,36 @@ final class RatisNode extends AbstractNode {
             Options options,
             ProductionEnvironment environment,
             Transport transport,
-            Supplier<? extends Machine> supplier)
+            MachineSource machines)
             throws IOException {
-        MachineSource machines = MachineSource.open(supplier, environment);
+        DiskStateKeeper state = machines.disk();
+        if (state != null && !NodeIdentityFile.existsIn(directory)) {
+            state.requireNoState();
+        }
         this.options = options;
         String address = advertisedAddress(options, transport);
         long store = environment.random().nextLong() | 1;
         this.folder = NodeIdentityFile.open(
                 directory, new RatisMemberId(store, address, options.id().orElse(address)));
-        boolean isNew = folder.cluster() == null;
+        UUID cluster = folder.cluster();
+        boolean isNew = cluster == null;
         if (isNew) {
             // Any existing data was left by an interrupted first start.
             environment.disk().deleteFolder(RatisServer.LOG_FOLDER);
             environment.disk().deleteFolder("snapshots");
         }
         SnapshotStore snapshots = SnapshotStore.open(environment.disk(), options.snapshotsKept());
+        RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
+        if (state != null) {
+            // A node that has accepted an invitation has deleted its log, but still has the state of its old cluster.
+            boolean isAboutToJoin = folder.origin() != NodeIdentityFile.JoinMode.CREATED
+                    && snapshots.newest() == null
+                    && Files.notExists(options.directory().resolve(RatisServer.LOG_FOLDER));
+            state.recover(snapshots, isNew || isAboutToJoin);
+        }
+        if (cluster != null) {
+            links.resumeImport(cluster);
+        }
         if (isNew && options.restore().isPresent()) {
             RatisBackupRestorer.restore(options.restore().get(), snapshots, machines);
         }
@@ -113,11 +133,10 @@ final class RatisNode extends AbstractNode {
                 this, folder.name().id(), folder.name().store());
         this.machine = clients.open(
                 replication, members, new NoOpStateDigestChannel(folder.name().store()));
-        RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        RatisStateMachineAdapter applier =
-                new RatisStateMachineAdapter(environment, snapshots, links, replication, transport);
-        applier.setMachine(machine);
-        this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier);
+        OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine);
+        this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, transport);
+        applier.setMachine(machine, onDemand);
+        this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier, state != null);
         this.changes = new RatisMembershipChanger(environment.newThread("members"), options, folder, ratis);
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         RatisAgreedConfiguration agreed = new RatisAgreedConfiguration(
@@ -125,10 +144,9 @@ final class RatisNode extends AbstractNode {
                 folder.name().store(),
                 machine.versions(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
-        SnapshotScheduler plan =
-                new SnapshotScheduler(() -> options.snapshotIntervalBytes(snapshots.newestBytes()), machine);
         this.founder = new ClusterInvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
-        RatisComponents parts = new RatisComponents(machine, ratis, applier, changes, plan, agreed, founder);
+        RatisComponents parts =
+                new RatisComponents(machine, ratis, applier, changes, onDemand.scheduler(), agreed, founder);
         replication.wire(
                 parts, RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null));
         members.wire(parts);
@@ -139,10 +157,9 @@ final class RatisNode extends AbstractNode {
             ratis.start();
         } catch (RuntimeException e) {
             closing.set(true);
+            closeMachine();
             ratis.close();
             changes.close();
-            machine.close(() -> {});
-            machine.releaseResources();
             host.stop();
             throw e;
         }
@@ -230,14 +247,14 @@ final class RatisNode extends AbstractNode {
     private void stop(@Nullable HuckException problem) {
         members.markStopping();
         try {
-            if (problem == null) {
-                handOverAndDrain();
+            try {
+                if (problem == null) {
+                    handOverAndDrain();
+                }
+            } finally {
+                replication.stop();
+                closeMachine();
             }
-            replication.stop();
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            machine.close(() -> ended.complete(null));
-            ended.orTimeout(10, TimeUnit.SECONDS).exceptionally(late -> null).join();
-            machine.releaseResources();
             members.markStopped();
             changes.close();
             if (ratis.memberCount() > 1) {
@@ -251,6 +268,17 @@ final class RatisNode extends AbstractNode {
         host.stop();
         host.close();
         options.listener().ifPresent(listener -> listener.ended(Optional.ofNullable(problem)));
+    }
+
+    /** Closes the state machine, and with it a state on disk. The thread of a starting node runs no task yet. */
+    private void closeMachine() {
+        applier.stopDelivery();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        machine.close(() -> ended.complete(null));
+        if (!clients.isStarting()) {
+            ended.orTimeout(10, TimeUnit.SECONDS).exceptionally(late -> null).join();
+        }
+        machine.releaseResources();
     }
 
     /**

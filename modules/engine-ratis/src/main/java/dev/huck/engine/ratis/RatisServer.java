@@ -89,11 +89,16 @@ final class RatisServer implements AutoCloseable {
      *
      * @param folder holds the node's identity and its cluster
      * @param machine applies committed entries
+     * @param isOnDisk whether the state machine's state is on disk
      */
-    RatisServer(NodeIdentityFile folder, Options options, String listen, Path data, StateMachine machine)
+    RatisServer(
+            NodeIdentityFile folder, Options options, String listen, Path data, StateMachine machine, boolean isOnDisk)
             throws IOException {
         self = folder.name().peerId();
         properties = RatisSettings.of(options, listen, data);
+        if (isOnDisk) {
+            RatisSettings.configureStateOnDisk(options, properties);
+        }
         unresponsiveAfterMillis = options.electionTimeoutMax().toMillis();
         boolean isNamed = folder.origin() != JoinMode.JOINED || options.learner();
         initialMembers = isNamed ? List.of(folder.name().peer(folder.origin() != JoinMode.CREATED)) : List.of();

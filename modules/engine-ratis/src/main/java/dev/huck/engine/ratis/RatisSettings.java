@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -28,6 +29,8 @@ final class RatisSettings {
     private static final long ENTRY_OVERHEAD_BYTES = 4 * MEGABYTE;
 
     private static final int OUTSTANDING_APPENDS = 128;
+    private static final long MIN_SEGMENT_BYTES = 16 << 10;
+    private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
 
     private RatisSettings() {}
 
@@ -57,6 +60,18 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, of(options.requestTimeout()));
         return properties;
+    }
+
+    /**
+     * Adds what a state on disk needs: snapshots on demand, and buffers that fit into a small heap. Ratis caches and
+     * purges its log in whole segments.
+     */
+    static void configureStateOnDisk(Options options, RaftProperties properties) {
+        RaftConfigKeys.Rpc.setType(properties, new DiskStateLogAppender.Rpc());
+        long segment = Math.min(Runtime.getRuntime().maxMemory() / 64, options.snapshotEveryBytes());
+        segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MEGABYTE));
     }
 
     /**

@@ -1,35 +1,55 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.offline.ReadOnlyDisk;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exposes the state machine's snapshots to Ratis, which sends them to lagging members. Ratis sends and receives files
- * only in its own folder, so the newest snapshot is hard-linked into that folder.
+ * only in its own folder, so the newest snapshot is hard-linked into that folder. A marker is shown without a file, so
+ * that Ratis can't send it.
  */
 final class RatisSnapshotStorage implements StateMachineStorage {
+    /** Ratis writes a file with this suffix beside each snapshot that it has received. */
+    private static final String RECEIVED_SUFFIX = ".md5";
+
+    private static final Pattern RECEIVED = Pattern.compile("(\\d+)-(\\d+)" + Pattern.quote(RECEIVED_SUFFIX));
+
     private final SnapshotStore snapshots;
     private final Path data;
     private @Nullable Path folder;
     /** The position of the newest snapshot at the last cleanup. */
     private @Nullable LogPosition newestAtLastCleanup;
+    /** The received snapshot that is being copied. Ratis has already purged the entries that it covers. */
+    private @Nullable SnapshotInfo importing;
 
     /**
      * @param snapshots the state machine's snapshot files
@@ -41,7 +61,8 @@ final class RatisSnapshotStorage implements StateMachineStorage {
     }
 
     @Override
-    public synchronized void init(RaftStorage storage) {
+    public synchronized void init(RaftStorage storage) throws IOException {
+        FileUtils.deleteFully(storage.getStorageDir().getTmpDir()); // It holds unfinished transfers.
         folder = storage.getStorageDir().getStateMachineDir().toPath();
     }
 
@@ -52,9 +73,15 @@ final class RatisSnapshotStorage implements StateMachineStorage {
 
     @Override
     public synchronized @Nullable SnapshotInfo getLatestSnapshot() {
+        if (importing != null) {
+            return importing;
+        }
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         if (newest == null || folder == null) {
             return null;
+        }
+        if (newest.isMarker()) {
+            return new FileListSnapshotInfo(List.of(), toRatis(newest.position()));
         }
         Path file = data.resolve(newest.name());
         Path link = folder.resolve(file.getFileName());
@@ -78,22 +105,77 @@ final class RatisSnapshotStorage implements StateMachineStorage {
     }
 
     /**
-     * Copies a snapshot that Ratis has received into the state machine's snapshot files.
+     * Copies a snapshot that Ratis has received into the state machine's snapshot files. Ratis keeps answering its
+     * leader meanwhile.
      *
      * @return the description of the copied snapshot
      */
-    synchronized SnapshotStore.SnapshotInfo importReceived() throws IOException {
-        try (Stream<Path> received = Files.list(folder)) {
-            Path newest = received.filter(file -> file.getFileName().toString().matches("\\d+-\\d+"))
-                    .max(Path::compareTo)
-                    .orElseThrow(() -> new IOException("Ratis has received a snapshot without a file"));
-            try (Disk.File file = ReadOnlyDisk.openFile(newest)) {
-                return BackupFile.check(file, newest.toString()).copyTo(snapshots);
+    SnapshotStore.SnapshotInfo importReceived() throws IOException {
+        SingleFileSnapshotInfo received = beginImport();
+        try {
+            return copy(received);
+        } finally {
+            synchronized (this) {
+                importing = null;
             }
         }
     }
 
-    /** Deletes the links to all snapshots but the newest from Ratis's folder. */
+    /** Syncs the received file, which Ratis does not. The lock keeps Ratis from appending later entries before that. */
+    private synchronized SingleFileSnapshotInfo beginImport() throws IOException {
+        SingleFileSnapshotInfo received = findReceived(RatisReplicator.requireWired(folder))
+                .orElseThrow(() -> new IOException("Ratis has received a snapshot without a file"));
+        Path file = received.getFile().getPath();
+        for (Path each : List.of(file, Path.of(file + RECEIVED_SUFFIX))) {
+            try (FileChannel channel = FileChannel.open(each, StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+        }
+        LogDirectory.sync(file.resolveSibling("."));
+        LogDirectory.sync(file.resolveSibling(".."));
+        importing = received;
+        return received;
+    }
+
+    /** Repeats an import that a crash has interrupted. Called at startup, before the snapshots are used. */
+    void resumeImport(UUID cluster) throws IOException {
+        Path own = data.resolve(RatisServer.LOG_FOLDER)
+                .resolve(cluster.toString())
+                .resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        SingleFileSnapshotInfo received =
+                Files.isDirectory(own) ? findReceived(own).orElse(null) : null;
+        SnapshotStore.SnapshotInfo newest = snapshots.newest();
+        if (received != null
+                && (newest == null || received.getIndex() >= newest.position().index())) {
+            try {
+                copy(received);
+            } catch (CorruptSnapshotException e) {
+                LoggerFactory.getLogger("dev.huck.raft").warn("ignoring a received snapshot: {}", e.getMessage());
+            }
+        }
+    }
+
+    /** Ratis replaces the whole folder with each received snapshot, so there is at most one. */
+    private static Optional<SingleFileSnapshotInfo> findReceived(Path in) throws IOException {
+        try (Stream<Path> files = Files.list(in)) {
+            return files.map(file -> RECEIVED.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(name -> new SingleFileSnapshotInfo(
+                            new FileInfo(in.resolve(name.group(1) + "-" + name.group(2)), null),
+                            toRatis(new LogPosition(Long.parseLong(name.group(2)), Long.parseLong(name.group(1))))))
+                    .filter(received -> Files.exists(received.getFile().getPath()))
+                    .findAny();
+        }
+    }
+
+    private SnapshotStore.SnapshotInfo copy(SingleFileSnapshotInfo received) throws IOException {
+        Path path = received.getFile().getPath();
+        try (Disk.File file = ReadOnlyDisk.openFile(path)) {
+            return BackupFile.check(file, path.toString()).copyTo(snapshots);
+        }
+    }
+
+    /** Deletes the links to older snapshots from Ratis's folder. A newer file has just been received. */
     @Override
     public synchronized void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
@@ -103,7 +185,7 @@ final class RatisSnapshotStorage implements StateMachineStorage {
         newestAtLastCleanup = newest.position();
         String kept = Path.of(newest.name()).getFileName().toString();
         try (Stream<Path> files = Files.list(folder)) {
-            List<Path> old = files.filter(file -> !file.getFileName().toString().startsWith(kept))
+            List<Path> old = files.filter(file -> file.getFileName().toString().compareTo(kept) < 0)
                     .toList();
             for (Path file : old) {
                 Files.deleteIfExists(file);

@@ -43,7 +43,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** How many entries the state machine may lag behind before Ratis's apply thread blocks. */
     private static final long MAX_UNAPPLIED_ENTRIES = 10_000;
 
-    private static final long MAX_UNAPPLIED_BYTES = 64 << 20;
+    private static final long MAX_UNAPPLIED_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final NodeEnvironment environment;
     private final RatisSnapshotStorage snapshots;
@@ -51,6 +52,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private final LogListener events;
     private final Transport transport;
     private @Nullable ReplicatedMachine machine;
+    private volatile @Nullable OnDemandSnapshots onDemandSnapshots;
     /** The last entry that was passed to the state machine. Guarded by the lock. */
     private LogPosition lastDelivered = LogPosition.START;
 
@@ -104,17 +106,28 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     /** Sets the state machine that receives committed entries. Called before Ratis starts. */
-    synchronized void setMachine(ReplicatedMachine to) {
+    synchronized void setMachine(ReplicatedMachine to, OnDemandSnapshots itsSnapshots) {
         machine = to;
+        onDemandSnapshots = itsSnapshots;
         SnapshotStore.SnapshotInfo newest = files.newest();
         lastDelivered = newest == null ? LogPosition.START : newest.position();
         applied = lastDelivered.index();
+    }
+
+    OnDemandSnapshots onDemandSnapshots() {
+        return requireWired(onDemandSnapshots);
+    }
+
+    private long newestSnapshotIndex() {
+        SnapshotStore.SnapshotInfo newest = files.newest();
+        return newest == null ? 0 : newest.position().index();
     }
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         snapshots.init(storage);
+        RatisLogRecovery.alignWithState(storage, server.getProperties(), newestSnapshotIndex());
         SnapshotStore.SnapshotInfo newest = files.newest();
         if (newest != null) {
             setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(newest.position()));
@@ -160,7 +173,15 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         ClientRequest[] requests = events.committed(next, envelope);
         unappliedBytes += next.payload().length;
         lastDelivered = new LogPosition(next.index(), next.term());
-        requireWired(machine).apply(List.of(next), Collections.singletonList(requests));
+        if (!closed) {
+            requireWired(machine).apply(List.of(next), Collections.singletonList(requests));
+        }
+    }
+
+    /** Ends the delivery of entries. Otherwise Ratis, while it stops, may wait forever for a closed state machine. */
+    synchronized void stopDelivery() {
+        closed = true;
+        notifyAll();
     }
 
     private void awaitMachine() {
@@ -203,10 +224,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
      * @throws IOException if the log no longer holds those entries
      */
     synchronized void redeliver(long after, RaftLog log) throws IOException {
-        applied = after;
+        applied = requireWired(machine).appliedIndex();
         for (long index = after + 1; index <= lastDelivered.index(); index++) {
             LogEntryProto entry = log.get(index - 1);
             if (entry == null) {
+                if (index <= newestSnapshotIndex() || getLifeCycleState() == LifeCycle.State.PAUSED) {
+                    continue; // The state machine has passed the entry meanwhile, or will load a newer snapshot.
+                }
                 throw new IOException("the log has lost entry " + index + ", which the machine needs again");
             }
             requireWired(machine)
@@ -242,11 +266,11 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Reports the newest snapshot to Ratis, which then purges the log entries that the snapshot covers. */
     @Override
     public long takeSnapshot() {
-        SnapshotStore.SnapshotInfo newest = files.newest();
-        if (newest == null || newest.position().index() == reportedSnapshotIndex) {
+        long newest = newestSnapshotIndex();
+        if (newest <= reportedSnapshotIndex) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        reportedSnapshotIndex = newest.position().index();
+        reportedSnapshotIndex = newest;
         return reportedSnapshotIndex - 1;
     }
 
@@ -306,8 +330,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public synchronized void close() {
-        closed = true;
-        notifyAll();
+        stopDelivery();
         getLifeCycle().checkStateAndClose();
     }
 }

@@ -19,6 +19,8 @@ public final class SnapshotScheduler {
     private List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
     private long bytes;
     private boolean saving;
+    /** Whether the snapshot that is being saved is only a marker, which satisfies no request. */
+    private boolean isSavingMarker;
 
     /**
      * Creates a scheduler that takes a snapshot whenever the log has grown by an interval.
@@ -35,11 +37,17 @@ public final class SnapshotScheduler {
         bytes += by;
         if (bytes >= intervalBytes.getAsLong() && !saving) {
             saving = true;
-            machine.takeSnapshot();
+            isSavingMarker = machine.isOnDisk();
+            machine.persistState();
         }
     }
 
-    /** Starts a snapshot unless a snapshot is already being written, and returns a future for the snapshot's index. */
+    /** Whether a marker of a state on disk is being saved, after which the log is compacted. */
+    public synchronized boolean isSavingMarker() {
+        return isSavingMarker;
+    }
+
+    /** Starts a snapshot with data unless one is already being written, and returns a future for its index. */
     public synchronized CompletionStage<Long> take() {
         CompletableFuture<Long> done = new CompletableFuture<>();
         pendingRequests.add(done);
@@ -61,9 +69,15 @@ public final class SnapshotScheduler {
     }
 
     private synchronized List<CompletableFuture<Long>> end() {
+        boolean wasMarker = isSavingMarker;
+        isSavingMarker = false;
+        bytes = 0;
+        if (wasMarker && !pendingRequests.isEmpty()) {
+            machine.takeSnapshot();
+            return List.of();
+        }
         List<CompletableFuture<Long>> ended = pendingRequests;
         pendingRequests = new ArrayList<>();
-        bytes = 0;
         saving = false;
         return ended;
     }

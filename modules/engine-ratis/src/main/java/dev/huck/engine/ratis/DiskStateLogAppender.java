@@ -1,0 +1,77 @@
+package dev.huck.engine.ratis;
+
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates to one follower if the state is on disk. Ratis's own appender sends the latest snapshot, which is usually
+ * a marker. This appender asks for a snapshot with data, and sends only heartbeats until that snapshot exists.
+ */
+final class DiskStateLogAppender extends GrpcLogAppender {
+    private final OnDemandSnapshots snapshots;
+    private volatile boolean isAwaitingSnapshot;
+
+    /** Ratis's gRPC transport with this appender. Ratis creates an instance from the class's name. */
+    static final class Rpc implements RpcType {
+        @Override
+        public String name() {
+            return Rpc.class.getName();
+        }
+
+        @Override
+        public RpcFactory newFactory(Parameters parameters) {
+            return new GrpcFactory(parameters) {
+                @Override
+                public LogAppender newLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
+                    return new DiskStateLogAppender(server, leader, follower);
+                }
+            };
+        }
+    }
+
+    private DiskStateLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+        this.snapshots = ((RatisStateMachineAdapter) server.getStateMachine()).onDemandSnapshots();
+    }
+
+    @Override
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        FollowerInfo follower = getFollower();
+        // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks.
+        follower.setAttemptedToInstallSnapshot();
+        boolean needsSnapshot = shouldInstallSnapshot(true);
+        boolean responds = follower.getLastRpcResponseTime().elapsedTimeMs()
+                < getServer().properties().maxRpcTimeoutMs();
+        if (responds && !needsSnapshot) {
+            snapshots.onReplicating(follower, getRaftLog().getLastCommittedIndex());
+        }
+        SnapshotInfo snapshot = responds && needsSnapshot ? snapshots.snapshotFor(follower) : null;
+        isAwaitingSnapshot = needsSnapshot && snapshot == null;
+        return snapshot;
+    }
+
+    @Override
+    public boolean hasAppendEntries() {
+        return !isAwaitingSnapshot && super.hasAppendEntries();
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        if (isAwaitingSnapshot) {
+            return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
+        }
+        return super.newAppendEntriesRequest(callId, heartbeat);
+    }
+}

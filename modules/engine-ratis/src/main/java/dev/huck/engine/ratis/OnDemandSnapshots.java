@@ -1,0 +1,78 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.node.SnapshotScheduler;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a state on disk out when a follower needs a snapshot, and postpones the next marker until that follower has
+ * caught up, because a marker lets Ratis purge the entries after the snapshot. Thread-safe.
+ */
+final class OnDemandSnapshots {
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A follower may be silent while it syncs a snapshot, or between two attempts to join. */
+    private static final long MAX_SILENCE_MILLIS = 60_000;
+    /** Bounds the log if a follower answers but never catches up, in multiples of the snapshot's size. */
+    private static final int MAX_LOG_PER_SNAPSHOT = 2;
+
+    private final Options options;
+    private final SnapshotStore files;
+    private final RatisSnapshotStorage storage;
+    private final SnapshotScheduler scheduler;
+    private final Map<RaftPeerId, FollowerInfo> catchingUp = new ConcurrentHashMap<>();
+    private CompletableFuture<Long> request = CompletableFuture.completedFuture(0L);
+    private long requestedAt;
+
+    OnDemandSnapshots(Options options, SnapshotStore files, RatisSnapshotStorage storage, ReplicatedMachine machine) {
+        this.options = options;
+        this.files = files;
+        this.storage = storage;
+        this.scheduler = new SnapshotScheduler(this::intervalBytes, machine);
+    }
+
+    /** Returns the scheduler of all snapshots, also if the state is in the heap. */
+    SnapshotScheduler scheduler() {
+        return scheduler;
+    }
+
+    private long intervalBytes() {
+        long snapshotBytes = files.newestBytes();
+        long usual = options.snapshotIntervalBytes(snapshotBytes);
+        if (catchingUp.isEmpty()) {
+            return usual;
+        }
+        catchingUp.values().removeIf(each -> each.getLastRpcResponseTime().elapsedTimeMs() > MAX_SILENCE_MILLIS);
+        return Math.max(usual, MAX_LOG_PER_SNAPSHOT * snapshotBytes);
+    }
+
+    /** Returns a snapshot with data that the log continues; null until such a snapshot has been written. */
+    synchronized @Nullable SnapshotInfo snapshotFor(FollowerInfo follower) {
+        catchingUp.put(follower.getId(), follower);
+        SnapshotInfo newest = scheduler.isSavingMarker() ? null : storage.getLatestSnapshot();
+        if (newest != null && !newest.getFiles().isEmpty()) {
+            return newest;
+        }
+        long now = System.nanoTime();
+        if (request.isDone() && (!request.isCompletedExceptionally() || now - requestedAt > RETRY_NANOS)) {
+            requestedAt = now;
+            request = scheduler.take().toCompletableFuture();
+        }
+        return null;
+    }
+
+    /** Records the progress of a follower that responds and needs no snapshot. */
+    void onReplicating(FollowerInfo follower, long commitIndex) {
+        // Each attempt to join has a new FollowerInfo.
+        catchingUp.computeIfPresent(
+                follower.getId(), (id, earlier) -> follower.getMatchIndex() >= commitIndex ? null : follower);
+    }
+}
