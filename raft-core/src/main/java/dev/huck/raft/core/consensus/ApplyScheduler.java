@@ -34,6 +34,12 @@ final class ApplyScheduler {
     private LogPosition fallback = LogPosition.START;
 
     private long snapshotIntervalBytes;
+    /**
+     * The longest interval since all peers lagged by less than one. With a state on disk, the interval shrinks once the
+     * snapshot has been sent, while the receiver still needs the log that was written meanwhile.
+     */
+    private long longestIntervalBytes;
+
     private long bytesSinceSnapshot;
     private boolean takingSnapshot;
     /** Whether the state machine's state may be wrong, so that it has to be rebuilt. */
@@ -45,6 +51,7 @@ final class ApplyScheduler {
         this.raft = raft;
         this.snapshot = snapshot;
         this.snapshotIntervalBytes = raft.limits.snapshotEveryBytes();
+        this.longestIntervalBytes = snapshotIntervalBytes;
         this.dispatchedIndex = snapshot.index();
         this.applied = snapshot.index();
     }
@@ -195,13 +202,14 @@ final class ApplyScheduler {
     }
 
     private long maxKeptBytes() {
-        return snapshotIntervalBytes < Long.MAX_VALUE / MAX_SNAPSHOT_INTERVALS_KEPT
-                ? snapshotIntervalBytes * MAX_SNAPSHOT_INTERVALS_KEPT
+        return longestIntervalBytes < Long.MAX_VALUE / MAX_SNAPSHOT_INTERVALS_KEPT
+                ? longestIntervalBytes * MAX_SNAPSHOT_INTERVALS_KEPT
                 : Long.MAX_VALUE;
     }
 
     void setSnapshotInterval(long bytes) {
         snapshotIntervalBytes = bytes;
+        longestIntervalBytes = Math.max(longestIntervalBytes, bytes);
     }
 
     void snapshotSaved(LogPosition position) {
@@ -230,6 +238,9 @@ final class ApplyScheduler {
         }
         fallback = snapshot;
         snapshot = position;
+        if (raft.lastUnneeded() >= raft.log.indexKeeping(snapshotIntervalBytes)) {
+            longestIntervalBytes = snapshotIntervalBytes;
+        }
         long needed = Math.max(raft.lastUnneeded(), raft.log.indexKeeping(maxKeptBytes()));
         long through = raft.log.compactable(Math.min(fallback.index(), needed), raft.limits.logTailBytes());
         if (through > raft.log.base().index()) {

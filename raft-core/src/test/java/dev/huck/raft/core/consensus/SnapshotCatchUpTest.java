@@ -148,6 +148,18 @@ class SnapshotCatchUpTest {
                 "held at " + leader.runningRaft().base());
     }
 
+    /** With a state on disk, the interval is long only while a snapshot with data is being sent. */
+    @Test
+    void shorterSnapshotIntervalDoesNotDropTheLogOfAPeerThatIsCatchingUp() {
+        beginTransfer();
+        leader.step(new RaftEvent.SnapshotIntervalChanged(1000));
+        saveSnapshot();
+        saveSnapshot();
+        assertTrue(
+                leader.runningRaft().base().index() <= sent.index(),
+                "compacted through " + leader.runningRaft().base());
+    }
+
     @Test
     void leaderStopsReadingSnapshotChunksForAnUnresponsivePeer() {
         for (int seconds = 0; seconds < 60; seconds++) {
