@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs nodes with a heap of 128 MB and with 2 GB of random data, and prints what it measures. Needs 15 GB of free disk
+ * Runs nodes with a heap of 128 MB and with 2 GB of random data, and prints what it measures. Needs 25 GB of free disk
  * space; {@code -Dkvdb.megabytes} sets another size of the data. {@code -Dkvdb.engine=ratis} needs that engine's jars in
  * the folder that {@code HUCK_JARS} names.
  */
@@ -67,11 +67,16 @@ class LargeDataIT {
             }
             takeBackup(fourth, backup);
         }
-        try (ClusterProcesses restored = new ClusterProcesses(folder.resolve("restored"), ENGINE).launcher("kvdb")) {
+        try (ClusterProcesses restored = new ClusterProcesses(folder.resolve("restored")).launcher("kvdb")) {
             restored.jvm(JVM_FLAGS);
             long start = System.nanoTime();
-            NodeProcess node = restored.add("--restore", backup.toString());
-            awaitKeys(node);
+            NodeProcess node = restored.prepare(List.of(ENGINE, "--restore", backup.toString()));
+            node.launch();
+            while (!(node.result("DBSIZE") instanceof Result.Int)) {
+                assertTrue(node.isAlive() && secondsSince(start) < TRANSFER_TIMEOUT.toSeconds(), node.stderr());
+                Thread.sleep(500);
+            }
+            assertEquals(new Result.Int(written.get()), node.result("DBSIZE"));
             report("restored the backup in %.1f s", secondsSince(start));
             assertHasAllKeys(node);
         }
@@ -150,11 +155,14 @@ class LargeDataIT {
         NodeProcess fourth;
         try {
             fourth = cluster.add();
-            while (!"4".equals(leader.info("raft").get("raft_num_voting_nodes")) && !load.isDone()) {
+            // The node has caught up once it is less than a second behind.
+            long goal;
+            do {
                 assertTrue(fourth.isAlive() && secondsSince(start) < TRANSFER_TIMEOUT.toSeconds(), fourth.stderr());
-                Thread.sleep(100);
-            }
-            cluster.awaitCaughtUp();
+                goal = appliedIndex(leader);
+                Thread.sleep(1_000);
+            } while (appliedIndex(fourth) < goal && !load.isDone());
+            cluster.awaitVoters(4);
         } finally {
             isJoined = true;
         }
@@ -171,6 +179,10 @@ class LargeDataIT {
         assertTrue(written.get() > before);
         awaitKeys(fourth);
         return fourth;
+    }
+
+    private static long appliedIndex(NodeProcess node) {
+        return Long.parseLong(node.stats().getOrDefault("applied_index", "-1"));
     }
 
     private void takeBackup(NodeProcess node, Path backup) throws IOException {
