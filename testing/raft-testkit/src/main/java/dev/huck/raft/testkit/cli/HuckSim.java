@@ -69,7 +69,7 @@ public final class HuckSim implements Callable<Integer> {
             names = "--faults",
             paramLabel = "LIST",
             description = "the kinds of faults to inject, separated by commas; all (the default), none,"
-                    + " or some of those listed below")
+                    + " or some of those listed below; all,-crash for all but one")
     private String faults = "all";
 
     @Option(

@@ -251,7 +251,8 @@ public final class TestCluster
     }
 
     /**
-     * Stops a node at once, as if its process had died.
+     * Stops a node at once, as if its process had died. A {@linkplain dev.huck.raft.api.DiskState state on disk} is
+     * closed without a commit; {@link dev.huck.raft.testkit.storm.Storm} tests crashes in which it is not closed.
      *
      * @param number the node's number, from 0
      */

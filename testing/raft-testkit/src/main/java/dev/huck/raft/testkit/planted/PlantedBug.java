@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.planted;
 
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
+import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +61,11 @@ final class PlantedBug {
         }
         SimulationRunProfile profile = SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all());
         return needs.stream().allMatch(profile::has);
+    }
+
+    /** Returns the run to try: with the state in the heap, unless the bug needs a state on disk. */
+    SimulationRunSpec adapt(SimulationRunSpec spec) {
+        return needs.contains(SimFaultKind.DISK_STATE.label()) ? spec : spec.without(SimFaultKind.DISK_STATE);
     }
 
     /** Reads all bugs in a folder, ordered by name. */

@@ -71,7 +71,8 @@ final class PlantedBugReport {
                 + "To check that the simulator finds bugs, each of these is planted into the real sources, one at a time. Seeds are run"
                 + " from 1 on,\n" + PlantedBugRunner.MAX_SEEDS
                 + " at most, until one violates a guarantee. Without the bug, the same seed must pass. Bugs that only some runs can"
-                + " show,\nsuch as those with blocked clients, are tried with the seeds of such runs.\n\n"
+                + " show,\nsuch as those with blocked clients, are tried with the seeds of such runs. Only the bugs named `disk-…` run"
+                + " with a state on disk.\n\n"
                 + "`bin/huck-sim --planted --report testing/raft-testkit/tables/planted-bugs.md` writes this page;"
                 + " the bugs are in `testing/raft-testkit/src/planted`.\n\n"
                 + "| bug | what is wrong | seed | violated guarantee |\n|---|---|---|---|\n");

@@ -164,8 +164,9 @@ public final class PlantedBugRunner {
         }
         out.println("bug=" + bug.name() + " seeds=" + finding.seed + " found=yes");
         out.println("  " + bug.title() + " -> " + shortened(finding.violation));
-        String real =
-                new Simulation(SimulationRunSpec.of(finding.seed), null).run().violation();
+        String real = new Simulation(bug.adapt(SimulationRunSpec.of(finding.seed)), null)
+                .run()
+                .violation();
         if (real != null) {
             out.println("  but without the bug seed " + finding.seed + " fails too: " + real);
         }
@@ -181,7 +182,8 @@ public final class PlantedBugRunner {
     }
 
     private PatchedSimulator planted(PlantedBug bug) throws IOException {
-        return load(compile(bug));
+        PatchedSimulator code = load(compile(bug));
+        return (spec, trace) -> code.run(bug.adapt(spec), trace);
     }
 
     private static PatchedSimulator load(Map<String, byte[]> replaced) {

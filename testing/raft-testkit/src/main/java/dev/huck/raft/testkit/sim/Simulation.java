@@ -137,6 +137,22 @@ public final class Simulation {
 
     /** Executes the run to its end or to the first violation. */
     public SimulationResult run() {
+        try {
+            runPhases();
+        } finally {
+            application.closeStores();
+        }
+        return new SimulationResult(
+                world.violation(),
+                world.events(),
+                world.hash(),
+                world.now(),
+                invariants.leaders(),
+                application.answeredCount(),
+                cluster.losses());
+    }
+
+    private void runPhases() {
         if (world.isTraced()) {
             world.trace(-1, profile.toString());
         }
@@ -160,14 +176,6 @@ public final class Simulation {
                 cluster.checkAllMemoryReleased();
             }
         }
-        return new SimulationResult(
-                world.violation(),
-                world.events(),
-                world.hash(),
-                world.now(),
-                invariants.leaders(),
-                application.answeredCount(),
-                cluster.losses());
     }
 
     private void runWithFaults() {

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.sim.client.BlockingQueueHistoryChecker;
@@ -11,8 +12,10 @@ import dev.huck.raft.testkit.sim.client.UserProgramSimClient;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.machine.AppendOnlyListMachine;
 import dev.huck.raft.testkit.sim.machine.BlockingQueueMachine;
+import dev.huck.raft.testkit.sim.machine.CrashableStore;
 import dev.huck.raft.testkit.sim.machine.DeterminismCheckingMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
+import dev.huck.raft.testkit.sim.machine.UserStores;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The application of a {@code Storm} test: a user's state machine, and clients that send the user's commands. The
@@ -37,6 +41,7 @@ final class UserStateMachineSimApplication implements SimApplication {
     private final List<UserProgramSimClient> programs = new ArrayList<>();
     private final List<SimHost> hosts;
     private final Runnable judge;
+    private final UserStores stores;
 
     UserStateMachineSimApplication(
             UserStateMachineSimSetup storm, SimWorld world, SimulationRunProfile profile, List<SimHost> hosts) {
@@ -54,6 +59,7 @@ final class UserStateMachineSimApplication implements SimApplication {
         this.agreement = new DeterminismCheck(world::violated);
         this.hosts = hosts;
         this.judge = judge;
+        this.stores = new UserStores(world, storm.comparesStates());
         Function<? super RandomGenerator, Command> commands = storm.commands();
         for (int i = 1; commands != null && i <= profile.clients; i++) {
             clients.add(new UserCommandSimClient(world, hosts, profile, commands, i, history));
@@ -106,6 +112,18 @@ final class UserStateMachineSimApplication implements SimApplication {
         Supplier<? extends Machine> machines = storm.machines();
         return new DeterminismCheckingMachine(
                 who, machines, agreement, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
+    }
+
+    @Override
+    public @Nullable CrashableStore store(SimProcess process, Machine machine) {
+        return machine instanceof DeterminismCheckingMachine checked && checked.watched() instanceof DiskState state
+                ? stores.create(process, checked, state)
+                : null;
+    }
+
+    @Override
+    public void closeStores() {
+        stores.close(agreement.last());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.sim;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
+import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.List;
@@ -43,8 +44,9 @@ public record UserStateMachineSimSetup(
      * @param trace receives a readable transcript; null for none
      */
     public SimulationResult run(SimulationRunSpec spec, @Nullable Consumer<String> trace) {
+        // A user's state machine decides for itself where its state is.
         return new Simulation(
-                        spec,
+                        spec.without(SimFaultKind.DISK_STATE),
                         new RaftNodeFactory(),
                         (world, profile, invariants, hosts) ->
                                 new UserStateMachineSimApplication(this, world, profile, hosts),

@@ -1,6 +1,5 @@
 package dev.huck.raft.testkit.solo;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -11,8 +10,12 @@ import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +28,17 @@ import org.slf4j.LoggerFactory;
 public final class SoloNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SoloNode.class);
     private static final Options OPTIONS = Options.builder().build();
+    private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
     private final ProductionEnvironment environment;
     private final ClientServingComponents clients;
     private final ReplicatedMachine machine;
+    private final CountDownLatch machineClosed = new CountDownLatch(1);
 
     /**
      * Opens a node.
      *
-     * @param directory an empty directory, for snapshots
+     * @param directory an empty directory, for snapshots and for a state on disk
      * @param machines creates empty state machines
      * @throws IOException if the directory can't be used
      */
@@ -42,6 +47,7 @@ public final class SoloNode implements AutoCloseable {
                 Options.builder().directory(directory).build(),
                 failure -> LOG.error(
                         "this solo node has failed and no longer answers: close it and open another", failure));
+        MachineSource source = null;
         try {
             SnapshotStore snapshots = SnapshotStore.open(environment.disk(), 2);
             if (snapshots.newest() != null) {
@@ -50,14 +56,24 @@ public final class SoloNode implements AutoCloseable {
                                 + " has a snapshot, but the log of a solo node starts empty: use an empty directory",
                         null);
             }
-            MachineSource source = MachineSource.open(machines, environment);
+            source = MachineSource.open(machines, environment);
+            DiskStateKeeper state = source.disk();
+            if (state != null) {
+                state.requireNoState();
+            }
             clients = new ClientServingComponents(
-                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), source, snapshots, this::close);
+                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()),
+                    source,
+                    snapshots,
+                    () -> new Thread(this::close, "huck-solo-shutdown").start());
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
             machine = clients.open(log, log, new NoOpStateDigestChannel(1));
             log.serve(machine);
         } catch (IOException | RuntimeException e) {
             environment.close();
+            if (source != null) {
+                source.close();
+            }
             throw e;
         }
     }
@@ -71,7 +87,15 @@ public final class SoloNode implements AutoCloseable {
 
     @Override
     public void close() {
-        machine.close(() -> {});
+        machine.close(machineClosed::countDown);
+        try {
+            // The state machine thread closes a state on disk, and must not be ended before that.
+            if (machine.isOnDisk() && !machineClosed.await(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the state on disk is not closed, because a command is still running");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         machine.releaseResources();
         environment.close();
     }

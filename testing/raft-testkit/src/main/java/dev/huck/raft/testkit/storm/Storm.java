@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * {@code Map.of}, the default locale, time zone and character set, system properties. A real cluster detects these
  * differences, because it compares its nodes while it runs.
  *
+ * <p><b>State on disk.</b> A state machine that implements {@link dev.huck.raft.api.DiskState} runs with its real store
+ * in temporary folders. After a crash, also within {@code restore} or {@code commit}, its node continues from a copy of
+ * the folder that was taken without {@code close}. States are compared after each commit, rollback and open. The copy
+ * has all that the store has written, so a missing sync is not found. Such a run takes seconds: use few seeds.
+ *
  * <pre>{@code
  * @Test
  * void ticketsAreTheSameOnEveryNode() {
@@ -148,7 +153,7 @@ public final class Storm {
 
     /**
      * Sets how often the nodes' states are compared during a run, by writing snapshots. They are always compared at the
-     * end.
+     * end. A state on disk is compared at its commits instead.
      *
      * @param commandsBetween number of commands between comparisons; 16 by default; 0 to compare only at the end
      * @return the storm

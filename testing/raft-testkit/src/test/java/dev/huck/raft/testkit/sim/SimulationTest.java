@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
@@ -70,6 +71,21 @@ class SimulationTest {
         List<String> lines = new ArrayList<>();
         assertEquals(OUTCOMES.get(2), new Simulation(SimulationRunSpec.of(3), lines::add).run());
         assertTrue(lines.size() > 1_000, () -> "lines " + lines.size());
+    }
+
+    @Test
+    void stateOnDiskIsCommittedButNeverWrittenOutWhileNoNodeLags() {
+        List<String> lines = new ArrayList<>();
+        SimulationRunSpec spec = SimulationRunSpec.parse("--seed 7 --faults disk-state --millis 10000");
+        assertNull(new Simulation(spec, lines::add).run().violation());
+        // Nodes may lag during the outage of a minority, which follows the healing.
+        List<String> calm = lines.stream()
+                .takeWhile(line -> !line.contains("everything is healed"))
+                .toList();
+        assertTrue(calm.stream().filter(line -> line.contains("commits its state")).count() > 20);
+        assertEquals(
+                List.of(),
+                calm.stream().filter(line -> line.contains("checkpoint")).toList());
     }
 
     @Test

@@ -317,6 +317,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
             if (world.isTraced()) {
                 world.trace(process.host().number(), "LEADS term " + core.term());
             }
+            process.allowSnapshots();
             completeness.elected(core);
             configurations.observe(core);
             observeLease(process.host());
@@ -335,12 +336,25 @@ public final class InvariantChecker implements SimLog.LogObserver {
         }
         rules.observe(core, before.configuration);
         caughtUp.observe(world.now(), core, before.configuration);
+        if (before.base >= 0 && core.base().index() > before.base && process.isAlive()) {
+            checkCompaction(process.host(), core.base().index());
+        }
         if (before.configuration != core.configuration()
                 || before.base != core.base().index()) {
             configurations.observe(core);
             before.configuration = core.configuration();
             process.host().configuration(before.configuration);
             before.base = core.base().index();
+        }
+    }
+
+    /** A node would survive this mistake by fetching all data again, and so it would pass for damage of its disk. */
+    private void checkCompaction(SimHost host, long base) {
+        if (host.stateFolder().isUsed() && base > host.durableSnapshot()) {
+            world.violated(
+                    "compact only what is durable",
+                    "n" + (host.number() + 1) + " compacts its log up to entry " + base
+                            + ", and its state is durable up to entry " + host.durableSnapshot());
         }
     }
 

@@ -63,6 +63,11 @@ public final class RaftNodeFactory implements SimNodeFactory {
         }
 
         @Override
+        public void abort() {
+            node.kill();
+        }
+
+        @Override
         @SuppressWarnings("FutureReturnValueIgnored") // no thread can wait in a simulation
         public void stop() {
             node.shutdown();

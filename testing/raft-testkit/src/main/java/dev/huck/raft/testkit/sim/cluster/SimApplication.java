@@ -1,14 +1,24 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.testkit.sim.machine.CrashableStore;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
+import org.jspecify.annotations.Nullable;
 
 /** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
 public interface SimApplication {
     /** Creates a state machine for a process. */
     Machine machine(SimProcess process, StateMachineFaultInjector trouble);
+
+    /** Returns the store of a process whose state machine keeps its own state on disk; otherwise null. */
+    default @Nullable CrashableStore store(SimProcess process, Machine machine) {
+        return null;
+    }
+
+    /** Called when the run has ended: checks and releases the stores that are still open. */
+    default void closeStores() {}
 
     /** Whether a process's current state machine has applied as many commands as any other replica. */
     boolean isUpToDate(SimProcess process);

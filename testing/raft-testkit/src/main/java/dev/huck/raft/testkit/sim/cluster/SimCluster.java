@@ -2,16 +2,22 @@ package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.testkit.check.DiskStateUseCheck;
+import dev.huck.raft.testkit.sim.machine.CrashableDiskMachine;
+import dev.huck.raft.testkit.sim.machine.CrashableStore;
+import dev.huck.raft.testkit.sim.machine.InMemoryStore;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimIoModel;
 import dev.huck.raft.testkit.sim.world.SimNodeFactory;
 import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
@@ -21,6 +27,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster: hosts, the network, and the nodes. Starts, kills, pauses and stops nodes. */
@@ -270,9 +278,32 @@ public final class SimCluster {
             SimNodeHandle node = factory.open(
                     environment,
                     setup.options(host, event -> corruption.onNodeEvent(process, event)),
-                    () -> process.machine(application().machine(process, setup.trouble(process))));
+                    machines(process, io));
             process.opened(node);
         });
+    }
+
+    /** Returns the supplier of a node's state machines, whose state is in the heap or on disk. */
+    private Supplier<Machine> machines(SimProcess process, SimIoModel io) {
+        SimHost host = process.host();
+        Supplier<Machine> machines = () -> process.machine(application().machine(process, setup.trouble(process)));
+        DiskStateUseCheck use = new DiskStateUseCheck(world::violated, "n" + (host.number() + 1));
+        SimRandom choices = world.random("store " + process.number());
+        BooleanSupplier extraCrash = () -> !faultsEnded
+                && !host.isReverted()
+                && !host.isPermanentlyDown()
+                && profile.happens(choices, SimFaultKind.CRASH_AGAIN);
+        return () -> {
+            Machine machine = machines.get();
+            CrashableStore store = profile.happens(choices, SimFaultKind.DISK_STATE)
+                    ? new InMemoryStore(machine, machines, host.stateFolder(), choices)
+                    : application().store(process, machine);
+            if (store == null) {
+                return machine;
+            }
+            use.created();
+            return new CrashableDiskMachine(world, process, store, use, io, extraCrash);
+        };
     }
 
     /** Returns the host whose clock is slow while all other clocks are fast; null if there is none. */

@@ -17,6 +17,7 @@ import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
 
@@ -92,6 +93,12 @@ final class SimEnvironment implements NodeEnvironment {
     @Override
     public Disk disk() {
         return process.host().disk().mount(process.gate(), cost);
+    }
+
+    /** The path is only for messages: a store reads and writes its host's {@link SimHost#stateFolder}. */
+    @Override
+    public Path stateFolder() {
+        return Path.of("state");
     }
 
     @Override

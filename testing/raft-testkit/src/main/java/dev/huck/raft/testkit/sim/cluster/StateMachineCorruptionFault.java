@@ -140,7 +140,7 @@ public final class StateMachineCorruptionFault {
         }
     }
 
-    /** Whether a host has corrupted state, in memory or in a snapshot. */
+    /** Whether a host has corrupted state, in memory, in its store or in a snapshot. */
     boolean affects(SimHost host) {
         if (!isCorrupted || host != victim) {
             return false;
@@ -151,6 +151,7 @@ public final class StateMachineCorruptionFault {
                 && process.machine() instanceof RegisterMachine machine
                 && machine.isCorrupted();
         return isTouched
+                || host.stateFolder().contains(RegisterMachine.CORRUPTED_MARKER)
                 || host.disk().names().stream()
                         .anyMatch(name -> host.disk().contains(name, RegisterMachine.CORRUPTED_MARKER));
     }

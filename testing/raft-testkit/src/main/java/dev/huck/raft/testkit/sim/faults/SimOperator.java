@@ -64,7 +64,12 @@ public final class SimOperator {
     }
 
     boolean takeSnapshot(SimRandom random) {
-        return act(any(random), "is asked for a snapshot", Node::snapshot);
+        SimHost host = any(random);
+        SimProcess process = host.process();
+        if (process != null) {
+            process.allowSnapshots();
+        }
+        return act(host, "is asked for a snapshot", Node::snapshot);
     }
 
     boolean restart(SimRandom random) {

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
@@ -62,7 +63,8 @@ public final class DeterminismCheckingMachine implements Machine {
         this.fresh = fresh;
         this.agreement = agreement;
         this.trouble = trouble;
-        this.stateEvery = stateEvery;
+        // A state on disk has snapshots only at its commits, where UserStore compares them.
+        this.stateEvery = machine instanceof DiskState ? 0 : stateEvery;
     }
 
     /** Returns the user's state machine. */
@@ -73,6 +75,11 @@ public final class DeterminismCheckingMachine implements Machine {
     /** Returns the position of the last applied command. */
     public long position() {
         return position;
+    }
+
+    /** Sets the position of the last applied command, after a state on disk was opened, rolled back or cleared. */
+    void position(long last) {
+        position = last;
     }
 
     @Override
@@ -120,7 +127,9 @@ public final class DeterminismCheckingMachine implements Machine {
 
     /** Compares the current state with the states of the other nodes, and with a copy restored from a snapshot. */
     public void compareState() {
-        compareState(position);
+        if (!(machine instanceof DiskState)) {
+            compareState(position);
+        }
     }
 
     private void compareState(long at) {

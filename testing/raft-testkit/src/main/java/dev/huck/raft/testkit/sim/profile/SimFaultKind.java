@@ -190,7 +190,14 @@ public enum SimFaultKind {
             0.25,
             1_000,
             3_000,
-            "leadership: the leader is cut off while its lease runs, and the others may elect another");
+            "leadership: the leader is cut off while its lease runs, and the others may elect another"),
+    /** The state machine keeps its state in a store on disk, which crashes and disk errors hit as well. */
+    DISK_STATE(
+            RateUnit.SHARE,
+            1 / 6.0,
+            1,
+            1,
+            "application: the state is in a store on disk, whose commits and restores are interrupted");
 
     /** The unit of a fault kind's rate. */
     private enum RateUnit {

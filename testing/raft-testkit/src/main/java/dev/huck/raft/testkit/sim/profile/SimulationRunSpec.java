@@ -39,6 +39,11 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
         return new SimulationRunSpec(seed, kinds, millis, only);
     }
 
+    /** Returns the same run without one kind of faults. */
+    public SimulationRunSpec without(SimFaultKind kind) {
+        return withFaults(faults.stream().filter(other -> other != kind).collect(Collectors.toSet()));
+    }
+
     /**
      * Returns the same run with a shorter phase of faults.
      *
@@ -85,7 +90,8 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
     /**
      * Parses a list of kinds of faults.
      *
-     * @param list names separated by commas; {@code none} for none, {@code all} for all
+     * @param list names separated by commas; {@code none} for none, {@code all} for all; {@code all,-crash} for
+     *     all but one
      */
     public static Set<SimFaultKind> kinds(String list) {
         Set<SimFaultKind> kinds = EnumSet.noneOf(SimFaultKind.class);
@@ -93,7 +99,13 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
             switch (label) {
                 case "none" -> {}
                 case "all" -> kinds.addAll(SimFaultKind.all());
-                default -> kinds.add(SimFaultKind.of(label));
+                default -> {
+                    if (label.startsWith("-")) {
+                        kinds.remove(SimFaultKind.of(label.substring(1)));
+                    } else {
+                        kinds.add(SimFaultKind.of(label));
+                    }
+                }
             }
         }
         return kinds;

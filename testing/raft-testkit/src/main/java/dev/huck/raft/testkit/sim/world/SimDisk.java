@@ -20,6 +20,11 @@ public final class SimDisk {
     /** The unit that disks usually write atomically. */
     static final int BLOCK = 512;
 
+    /** Where the header of a snapshot file has its format. */
+    private static final int FORMAT_OFFSET = 8;
+
+    private static final int MARKER_FORMAT = 2;
+
     private final TreeMap<String, Inode> files = new TreeMap<>();
     private final TreeMap<String, Inode> durableNames = new TreeMap<>();
     private final List<NameChange> unforced = new ArrayList<>();
@@ -194,6 +199,14 @@ public final class SimDisk {
     boolean isRotten(String name) {
         Inode inode = files.get(name);
         return inode != null && inode.rotten;
+    }
+
+    /** Whether the file with this durable name is the marker of a state on disk: a snapshot file without data. */
+    boolean isMarker(String name) {
+        Inode inode = durableNames.get(name);
+        return inode != null
+                && inode.length >= FORMAT_OFFSET + Integer.BYTES
+                && ByteBuffer.wrap(inode.bytes).getInt(FORMAT_OFFSET) == MARKER_FORMAT;
     }
 
     /** Whether a file contains these eight bytes, synced or not. */

@@ -24,6 +24,7 @@ public final class SimHost {
     private final SimDisk disk = new SimDisk();
     private final SimRandom random;
     private SimLog log = new SimLog();
+    private SimStateFolder stateFolder = new SimStateFolder();
     private long clockOrigin;
     private long pausedNanos;
     private long clockPpm;
@@ -50,6 +51,7 @@ public final class SimHost {
     private boolean reverted;
     private @Nullable SimDisk backupDisk;
     private @Nullable SimLog backupLog;
+    private SimStateFolder backupState = new SimStateFolder();
     private List<LogPosition> forgotten = List.of();
 
     /**
@@ -162,6 +164,10 @@ public final class SimHost {
         return disk;
     }
 
+    public SimStateFolder stateFolder() {
+        return stateFolder;
+    }
+
     public SimLog log() {
         return log;
     }
@@ -186,18 +192,23 @@ public final class SimHost {
         rotten = true;
     }
 
-    /** Returns the names of the complete, undamaged snapshots that would survive a power failure. */
+    /** Returns the names of the complete, undamaged snapshots and markers that would survive a power failure. */
     public List<String> intactSnapshots() {
         return disk.durableNames("snapshots").stream()
                 .filter(name -> isSnapshot(name) && !disk.isRotten(name))
                 .toList();
     }
 
-    /** Whether the log has compacted entries that no intact snapshot covers. */
+    /** Whether the log has compacted entries that neither an intact snapshot nor the state on disk covers. */
     public boolean lacksSnapshot() {
-        return log.base().index() > 0
-                && intactSnapshots().stream()
-                        .noneMatch(name -> snapshotIndex(name) >= log.base().index());
+        return log.base().index() > 0 && log.base().index() > newestIntactState();
+    }
+
+    private long newestIntactState() {
+        return intactSnapshots().stream()
+                .filter(name -> !disk.isMarker(name))
+                .mapToLong(SimHost::snapshotIndex)
+                .reduce(stateFolder.committedIndex(), Math::max);
     }
 
     /**
@@ -213,8 +224,7 @@ public final class SimHost {
      * snapshot covers.
      */
     private boolean trustsRottenSnapshot() {
-        long newest = durableSnapshot();
-        return newest > 0 && intactSnapshots().stream().noneMatch(name -> snapshotIndex(name) == newest);
+        return durableSnapshot() > newestIntactState();
     }
 
     /** Whether the node has detected damage on its disks and must stop. */
@@ -273,13 +283,13 @@ public final class SimHost {
     }
 
     /**
-     * Returns the index of the newest snapshot that would survive a power failure. A snapshot gets its final name,
-     * which ends with its index, when it is complete.
+     * Returns the index of the newest snapshot or committed state that would survive a power failure. A snapshot gets
+     * its final name, which ends with its index, when it is complete. Markers don't count, because they hold no data.
      */
     public long durableSnapshot() {
-        long newest = 0;
+        long newest = stateFolder.committedIndex();
         for (String name : disk.durableNames("snapshots")) {
-            if (isSnapshot(name)) {
+            if (isSnapshot(name) && !disk.isMarker(name)) {
                 newest = Math.max(newest, snapshotIndex(name));
             }
         }
@@ -466,6 +476,7 @@ public final class SimHost {
         if (backupDisk == null && !held.members().isEmpty() && !isOfOneVoter(held)) {
             backupDisk = disk.copy();
             backupLog = log.copy();
+            backupState = stateFolder.copy();
         }
     }
 
@@ -485,6 +496,7 @@ public final class SimHost {
         }
         List<LogPosition> before = log.acknowledged();
         disk.restore(oldDisk);
+        stateFolder = backupState.copy();
         log = oldLog.copy();
         log.observer(observer);
         reverted = true;
@@ -496,6 +508,7 @@ public final class SimHost {
     /** Replaces the disks with a copy of another host's disks while that host's node runs. */
     public void copyDisks(SimHost original) {
         disk.restore(original.disk);
+        stateFolder = original.stateFolder.copy();
         log = original.log.copy();
         copyOf = original.number;
         reverted = true;
@@ -528,6 +541,7 @@ public final class SimHost {
     /** Replaces the disks with empty ones. */
     public void wipe(SimLog.LogObserver observer) {
         disk.wipe();
+        stateFolder = new SimStateFolder();
         configuration = Configuration.EMPTY;
         refusals = 0;
         rotten = false;

@@ -24,6 +24,9 @@ public interface SimNodeHandle {
     /** The memory use of the node outside its core. */
     NodeMemoryView memory();
 
+    /** Stops the node at once, as a real node stops when one of its tasks throws an exception. */
+    void abort();
+
     /** Begins to stop the node as {@link Node#close} does, without waiting until it has stopped. */
     void stop();
 }

@@ -38,6 +38,8 @@ public final class SimProcess {
     private boolean isDeathHandled;
     private Runnable broken = () -> {};
     private BooleanSupplier outdated = () -> false;
+    private Runnable killed = () -> {};
+    private boolean mayNeedSnapshots;
 
     /**
      * @param number a number that is unique in the simulation
@@ -79,7 +81,22 @@ public final class SimProcess {
             alive = false;
             diedAt = world.now();
             gate.shut();
+            killed.run();
         }
+    }
+
+    /** Sets the action to run at the moment of the process's death. */
+    public void onKill(Runnable action) {
+        killed = action;
+    }
+
+    /** Records that the node may be asked for snapshots: by the operator, or by its followers. */
+    public void allowSnapshots() {
+        mayNeedSnapshots = true;
+    }
+
+    public boolean mayNeedSnapshots() {
+        return mayNeedSnapshots;
     }
 
     /** Whether the process was still alive at this time, so that data due to leave then was really sent. */
@@ -295,6 +312,10 @@ public final class SimProcess {
             world.trace(host.number(), "can't start: " + cause.getMessage());
             markDiskFailed();
             stopAfterDiskFailure();
+            return;
+        }
+        if (thread.equals("machine") && cause instanceof HuckException.StorageFailed && hasDiskFailed() && node != null) {
+            run("failure handler", node::abort); // The store of a state on disk has failed.
             return;
         }
         if (thread.equals("open") && isBuildTooOld(cause) && outdated.getAsBoolean()) {

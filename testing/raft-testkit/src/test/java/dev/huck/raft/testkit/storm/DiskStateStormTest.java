@@ -1,0 +1,66 @@
+package dev.huck.raft.testkit.storm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.testkit.solo.SoloNode;
+import dev.huck.raft.testkit.storm.WordCountStore.Mistake;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiskStateStormTest {
+    private final AtomicInteger openStores = new AtomicInteger();
+
+    private Storm storm(Mistake mistake) {
+        return Storm.of(() -> new WordCountStore(mistake, openStores))
+                .commands(random -> Command.of(random.nextInt(3) == 0 ? "remove" : "add", "word" + random.nextInt(20)));
+    }
+
+    @Test
+    void correctStorePassesAndIsClosedAfterwards() {
+        storm(Mistake.NONE).seeds(2).run();
+        assertEquals(0, openStores.get());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "WRITES_WITHOUT_COMMIT, after open",
+        "COMMIT_POINT_IN_SECOND_RECORD, after open",
+        "COMMIT_POINT_IN_OWN_FILE, after open",
+        "WRITES_ONLY_ON_CLOSE, but open returns index",
+        "ROLLBACK_KEEPS_CHANGES, after rollback",
+        "CLEAR_KEEPS_DATA, after clear",
+        "SNAPSHOT_READS_LIVE_DATA, not read live data",
+        "RESTORE_READS_TOO_MUCH, restore throws java.io.EOFException"
+    })
+    void stormNamesTheMistakeOfAStore(Mistake mistake, String expected) {
+        StormFailure failure = assertThrows(StormFailure.class, storm(mistake).seeds(10)::run);
+        assertTrue(String.valueOf(failure.getMessage()).contains(expected), failure::getMessage);
+        assertEquals(0, openStores.get());
+    }
+
+    @Test
+    void soloNodeHasClosedItsStoreWhenItsCloseReturns(@TempDir Path directory) throws Exception {
+        try (SoloNode node = new SoloNode(directory, () -> new WordCountStore(Mistake.NONE, openStores));
+                Client client = node.client()) {
+            assertEquals(
+                    1,
+                    client.send(Command.of("add", "word"))
+                            .toCompletableFuture()
+                            .get(30, TimeUnit.SECONDS)
+                            .asLong());
+            assertEquals(1, openStores.get());
+        }
+        assertEquals(0, openStores.get());
+    }
+}
