@@ -215,7 +215,9 @@ final class SessionPipeline {
     /** Gives up the oldest calls if their time is over or a retry is useless, and delays the next attempt. */
     private void backOff(Answer failure, List<Runnable> completions) {
         String reason = error(failure);
-        boolean isClosed = reason.startsWith("CLUSTERDOWN the client ") && reason.contains(" is closed");
+        // The client of a leader task is as good as closed once its term has ended.
+        boolean isClosed = (reason.startsWith("CLUSTERDOWN the client ") && reason.contains(" is closed"))
+                || reason.startsWith("CLUSTERDOWN this node no longer leads ");
         boolean isHopeless = isClosed || reason.startsWith("OOM ");
         long now = System.nanoTime();
         for (Call call = unsent.peek(); call != null && call.answer == null; call = unsent.peek()) {

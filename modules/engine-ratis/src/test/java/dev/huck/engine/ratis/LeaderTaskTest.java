@@ -3,7 +3,9 @@ package dev.huck.engine.ratis;
 import static dev.huck.engine.ratis.RatisTestNodes.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.json.Machines;
@@ -11,11 +13,13 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.Write;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -52,6 +57,11 @@ class LeaderTaskTest {
             long countAtStart,
             CompletableFuture<Boolean> interrupted,
             CompletableFuture<Boolean> released) {}
+
+    interface Adder {
+        @Write
+        CompletionStage<Long> add();
+    }
 
     static final class Counter {
         long count;
@@ -173,6 +183,10 @@ class LeaderTaskTest {
         for (String command : List.of("add", "prepare", "count")) {
             assertEquals(refusal, get(run.client.send(command)), command);
         }
+        Adder proxy = run.client.as(Adder.class, Duration.ofDays(1));
+        assertInstanceOf(
+                HuckException.Busy.class,
+                assertThrows(ExecutionException.class, () -> get(proxy.add())).getCause());
     }
 
     /** Starts a cluster with the task on each node, and returns the leader's run. */
