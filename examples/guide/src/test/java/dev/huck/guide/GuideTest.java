@@ -64,5 +64,6 @@ class GuideTest {
         assertTrue(used.find());
         String page = Files.readString(GUIDE.resolve("first-machine.md"));
         assertTrue(page.contains("<artifactId>junit-jupiter</artifactId>\n  <version>" + used.group(1) + "<"));
+        assertTrue(Files.readString(GUIDE.resolve("packaging.md")).contains("junit-jupiter:" + used.group(1) + '"'));
     }
 }

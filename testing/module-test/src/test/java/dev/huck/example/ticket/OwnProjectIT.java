@@ -204,6 +204,23 @@ class OwnProjectIT {
         maven(project, "test");
         String report = Files.readString(project.resolve("target/surefire-reports/dev.huck.guide.StockTest.txt"));
         assertTrue(report.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), report);
+        if (isModule) {
+            assertLinkedImageRuns(project);
+        }
+    }
+
+    /** Runs the guide's commands for jlink. The node of the image stops once it has created its cluster. */
+    private static void assertLinkedImageRuns(Path project) throws Exception {
+        List<String> lines = block("docs/guide/packaging.md", "sh", "ALL-MODULE-PATH")
+                .replace("\\\n", "")
+                .lines()
+                .toList();
+        maven(project, (lines.get(0).replace("mvn ", "") + " -DskipTests").split(" "));
+        String[] jlink = lines.get(1).split(" +");
+        jlink[0] = Path.of(System.getProperty("java.home"), "bin", jlink[0]).toString();
+        run(project, jlink);
+        String printed = run(project, "sh", "-c", lines.get(2).replace("-a :11001", "-p 0 --init-run-quit"));
+        assertTrue(printed.contains("listening on "), printed);
     }
 
     @Test
