@@ -11,12 +11,14 @@ import dev.huck.raft.testkit.storm.WordCountStore.Mistake;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("ci")
 class DiskStateStormTest {
     private final AtomicInteger openStores = new AtomicInteger();
 
@@ -31,7 +33,6 @@ class DiskStateStormTest {
         assertEquals(0, openStores.get());
     }
 
-    @Tag("ci")
     @ParameterizedTest
     @CsvSource({
         "WRITES_WITHOUT_COMMIT, after open",
@@ -49,7 +50,8 @@ class DiskStateStormTest {
         assertEquals(0, openStores.get());
     }
 
-    @Test
+    /** Repeated, because the state machine thread may happen to close the store in time. */
+    @RepeatedTest(20)
     void soloNodeHasClosedItsStoreWhenItsCloseReturns(@TempDir Path directory) throws Exception {
         try (SoloNode node = new SoloNode(directory, () -> new WordCountStore(Mistake.NONE, openStores));
                 Client client = node.client()) {

@@ -56,4 +56,11 @@ class SimulationRunSpecTest {
         some.run();
         assertEquals(kept, some.injectedFaults());
     }
+
+    @Test
+    void minusSignExcludesAKindOfFault() {
+        assertEquals(
+                SimulationRunSpec.of(1).without(SimFaultKind.DISK_STATE),
+                SimulationRunSpec.parse("--seed 1 --faults all,-disk-state"));
+    }
 }
