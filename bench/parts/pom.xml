@@ -50,6 +50,10 @@
       <groupId>dev.huck</groupId>
       <artifactId>example-clone</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-json</artifactId>
+    </dependency>
     <!-- The baseline for Huck's RESP codec. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -2,6 +2,7 @@ package dev.huck.bench.parts;
 
 import dev.huck.example.clone.CloneMachine;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogEntry;
@@ -18,16 +19,25 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Runs commands on the Redis clone's state machine as {@link StateMachineRunner} does when no client waits for the replies.
+ * Runs commands on a state machine as {@link StateMachineRunner} does when no client waits for the replies.
  */
 final class StateMachineHarness {
-    private final CloneMachine machine = new CloneMachine();
+    private final Machine machine;
     private final WriteExecutor pass = new WriteExecutor();
     private final RecordingApplier applier = new RecordingApplier();
     private final AppliedWriteContext context = new AppliedWriteContext();
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;
+
+    /** Creates a harness with the Redis clone's state machine. */
+    StateMachineHarness() {
+        this(new CloneMachine());
+    }
+
+    StateMachineHarness(Machine machine) {
+        this.machine = machine;
+    }
 
     /** Applies log entries with these payloads in order. */
     void apply(List<byte[]> payloads) throws StateMachineFault {

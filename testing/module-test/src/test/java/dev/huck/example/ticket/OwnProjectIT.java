@@ -3,6 +3,8 @@ package dev.huck.example.ticket;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -221,6 +223,69 @@ class OwnProjectIT {
         run(project, jlink);
         String printed = run(project, "sh", "-c", lines.get(2).replace("-a :11001", "-p 0 --init-run-quit"));
         assertTrue(printed.contains("listening on "), printed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bankDoesEachTransferOnceWhileItsLeaderIsKilledFiveTimes(boolean isModule) throws Exception {
+        String guide = "docs/guide/typed-service.md";
+        Path project = Files.createDirectory(folder.resolve(isModule ? "bank-module" : "bank"));
+        String end = "\n  </dependencies>";
+        Files.writeString(
+                project.resolve("pom.xml"), block("xml").replace(end, block(guide, "xml", "huck-client") + end));
+        String source = block(guide, "java", "interface Bank ");
+        assertTrue(source.lines().count() < 60, source);
+        Path sources = Files.createDirectories(project.resolve("src/main/java/dev/huck/guide"));
+        Files.writeString(sources.resolve("Bank.java"), source);
+        if (isModule) {
+            Files.writeString(project.resolve("src/main/java/module-info.java"), block(guide, "java", "requires "));
+        }
+        maven(project, "package", "dependency:copy-dependencies");
+
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String path = project + "/target/classes:" + project + "/target/dependency" + (isModule ? "" : "/*");
+        String option = isModule ? "--module-path" : "-cp";
+        String main = (isModule ? "--module=dev.huck.guide/" : "") + "dev.huck.guide.Bank";
+        int transfers = isModule ? 6_000 : 100_000;
+        try (ClusterProcesses cluster = new ClusterProcesses(project.resolve("nodes"))) {
+            List<String> customer =
+                    new ArrayList<>(List.of(java, "-Dtransfers=" + transfers, option, path, main + "$Customer"));
+            List<String> join = List.of();
+            for (int i = 0; i < 3; i++) {
+                NodeProcess node = cluster.prepare(join).program(List.of(java, option, path, main));
+                customer.add(node.start().address());
+                join = List.of("-j", cluster.nodes().get(0).address());
+            }
+            cluster.awaitVoters(3);
+            checkTransfers(start(project, customer), transfers, cluster);
+        }
+    }
+
+    /** Reads the customer's receipts, which must be numbered without gaps, and kills the leader five times meanwhile. */
+    private static void checkTransfers(Process customer, int transfers, ClusterProcesses cluster) throws Exception {
+        List<String> otherLines = new ArrayList<>();
+        int done = 0;
+        int kills = 0;
+        try (BufferedReader printed = customer.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = printed.readLine(); line != null; line = printed.readLine()) {
+                if (!line.startsWith("Receipt[")) {
+                    otherLines.add(line);
+                    continue;
+                }
+                done++;
+                assertEquals("Receipt[number=" + done + ", left=" + (1_000_000 - done) + "]", line);
+                if (done % (transfers / 6) == 0 && kills < 5) {
+                    NodeProcess leader = cluster.awaitLeader();
+                    leader.kill();
+                    kills++;
+                    leader.start();
+                }
+            }
+        } finally {
+            customer.destroyForcibly();
+        }
+        assertEquals(transfers, done, otherLines.toString());
+        assertTrue(otherLines.contains("anna " + (1_000_000 - done) + ", ben " + done), otherLines.toString());
     }
 
     @Test
