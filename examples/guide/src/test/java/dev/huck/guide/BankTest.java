@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class BankTest {
     @Test
+    @Tag("ci")
     void transferSurvivesTheLeader() throws Bank.Overdrawn {
         try (TestCluster cluster = TestCluster.of(3, BankTest::machine).start()) {
             Bank bank = cluster.as(Bank.class);

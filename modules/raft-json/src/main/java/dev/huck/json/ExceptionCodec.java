@@ -136,7 +136,8 @@ final class ExceptionCodec {
                 rest = rest.substring((int) in.currentLocation().getCharOffset());
             }
         }
-        Object thrown = constructor.newInstance(new Object[] {rest.isEmpty() ? null : rest.substring(1)});
+        String message = rest.isEmpty() ? null : rest.substring(1);
+        Object thrown = constructor.newInstance(message);
         for (Map.Entry<Field, @Nullable Object> value : values.entrySet()) {
             value.getKey().set(thrown, value.getValue());
         }

@@ -94,12 +94,16 @@ final class ServiceMethod {
 
     private void declare(Class<?> exception) {
         // An I/O exception is a failure of one node, and a CommandException is an error reply already.
-        if (IOException.class.isAssignableFrom(exception)
+        if (exception == IOException.class
                 || exception == UncheckedIOException.class
                 || exception == CommandException.class
                 || HuckException.class.isAssignableFrom(exception)
                 || exceptions.stream().anyMatch(other -> other.type() == exception)) {
             return;
+        }
+        if (IOException.class.isAssignableFrom(exception)) {
+            throw new IllegalArgumentException(exception.getName() + " can't be a result, because an IOException counts"
+                    + " as a failure of the node: extend Exception, or declare IOException");
         }
         if (exception.isSealed()) {
             Arrays.stream(exception.getPermittedSubclasses()).forEach(this::declare);

@@ -204,6 +204,7 @@ final class SessionPipeline {
             session = 0;
             lastNumber = 0;
             lastCompleted = 0;
+            backoffMillis = 0;
             unsent.removeIf(call -> {
                 call.number = 0;
                 return call.answer == null && call.mayBeExecuted && giveUp(call, "the session has ended", completions);
@@ -227,6 +228,10 @@ final class SessionPipeline {
             giveUp(unsent.remove(), reason, completions);
             lastCompleted = Math.max(lastCompleted, call.number);
             isHopeless = isClosed;
+        }
+        if (unsent.isEmpty()) {
+            backoffMillis = 0;
+            return;
         }
         if (backoffMillis > 0) {
             isPaused = true;

@@ -14,6 +14,7 @@ import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.solo.SoloNode;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -61,6 +62,11 @@ class ServiceInterfaceTest {
         void save() throws Exception;
     }
 
+    interface NodeFailure {
+        @Write
+        void save() throws FileNotFoundException;
+    }
+
     interface ReservedCode {
         final class Busy extends Exception {
             private static final long serialVersionUID = 1;
@@ -99,6 +105,7 @@ class ServiceInterfaceTest {
         assertRefused(Untyped.class, "java.lang.Object can't be sent");
         assertRefused(RecordKeys.class, "a map's keys");
         assertRefused(Vague.class, "declare specific exceptions");
+        assertRefused(NodeFailure.class, "a failure of the node");
         assertRefused(ReservedCode.class, "BUSY is one of Huck's error codes");
         assertThrows(HuckException.StartFailed.class, () -> Machines.of(Unmarked.class, () -> {}));
     }

@@ -379,6 +379,22 @@ class TypedServiceTest {
     }
 
     @Test
+    void blockingCallOnTheNodesThreadFailsInsteadOfDeadlocking() {
+        assertEquals(0, shop.total());
+        Thread own = Thread.currentThread();
+        Object outcome = own;
+        // A callback runs on the test's thread if its stage is already complete.
+        while (outcome.equals(own)) {
+            outcome = client.send("ADD", 1)
+                    .<Object>thenApply(done -> Thread.currentThread().equals(own) ? own : shop.total())
+                    .exceptionally(Throwable::getCause)
+                    .toCompletableFuture()
+                    .join();
+        }
+        assertInstanceOf(IllegalStateException.class, outcome);
+    }
+
+    @Test
     void hashSetIsRepliedInSortedOrder() {
         assertEquals(List.of("apple", "fig", "pear", "zebra"), List.copyOf(shop.unordered()));
     }

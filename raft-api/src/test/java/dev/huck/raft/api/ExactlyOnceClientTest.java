@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -72,6 +73,20 @@ class ExactlyOnceClientTest {
     }
 
     private static final Result LOST = new Result.Nil();
+
+    @Test
+    void proxyWithoutAFactoryNamesTheMissingArtifact() {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try {
+            String message = assertThrows(IllegalStateException.class, () -> new ScriptedClient().as(Runnable.class))
+                    .getMessage();
+            assertTrue(message.contains("dev.huck:raft-json"), message);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
 
     @Test
     void commandIsRetriedWithTheSameSequenceNumberUntilAnswered() {
