@@ -70,6 +70,7 @@ class LeaderTaskTest {
             return Machines.json(
                     new Counter(), commands -> commands.write("add", (state, context, command) -> ++state.count)
                             .read("count", (state, context, command) -> state.count)
+                            .write("term", (state, context, command) -> context.term())
                             .prepared("prepare", (caller, command) -> Command.of("add")));
         }
     }
@@ -175,6 +176,37 @@ class LeaderTaskTest {
         assertEquals(200, second.countAtStart);
         assertTrue(second.term > first.term);
         assertFalse(second.interrupted.isDone());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "ratis"})
+    @Tag("long")
+    void writesThatRaceWithTransfersRunOnlyInTheirTasksTerm(String engine) throws Exception {
+        Run run = start(engine, 2);
+        int executed = 0;
+        for (int transfer = 0; transfer < 20; transfer++) {
+            Node other = nodes.get(1 - nodes.indexOf(run.node));
+            executed += get(run.client.send("term")).isError() ? 0 : 1;
+            CompletableFuture<Void> transferred =
+                    run.node.transferLeadership(other.address()).toCompletableFuture();
+            for (boolean isLast = false; !isLast; ) {
+                isLast = transferred.isDone();
+                List<CompletionStage<Result>> replies = new ArrayList<>();
+                for (int i = 0; i < 100; i++) {
+                    replies.add(run.client.send("term"));
+                }
+                for (CompletionStage<Result> reply : replies) {
+                    Result result = get(reply);
+                    assertTrue(result.isError() || result.asLong() == run.term, result + " in term " + run.term);
+                }
+            }
+            // Under load, a transfer may fail with or without ending the term.
+            if (!transferred.isCompletedExceptionally() || run.node.status().term() != run.term) {
+                run.released.complete(true);
+                run = nextRun();
+            }
+        }
+        assertTrue(executed > 10 && run.term > 10, executed + " writes were executed up to term " + run.term);
     }
 
     private static void assertFenced(Run run) throws Exception {
