@@ -380,7 +380,7 @@ public final class Options {
     /**
      * How long the node tries to join a cluster. After this timeout the node stops with a
      * {@link HuckException.StartFailed} whose cause is a {@link java.util.concurrent.TimeoutException}; starting the
-     * node again may help. With Huck's own engine, the timeout does not run while a leader sends the node its data.
+     * node again may help. The timeout does not run while a leader sends the node its data.
      *
      * @return the time; default 30 s
      */

@@ -34,7 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class LargeDataIT {
     private static final String JVM_FLAGS = "-Xmx128m -XX:-UsePerfData";
-    private static final String ENGINE = "--engine=" + System.getProperty("kvdb.engine", "raft");
+    private static final boolean IS_RATIS = "ratis".equals(System.getProperty("kvdb.engine"));
+    /** Ratis ends a join if the leader pauses for an election timeout. */
+    private static final String[] ENGINE = IS_RATIS
+            ? new String[] {"--engine=ratis", "--election-timeout-min=1500ms", "--election-timeout-max=2s"}
+            : new String[0];
+
     private static final int VALUE_BYTES = 8 << 10;
     private static final int PIPELINE = 64;
     private static final int MEGABYTES = Integer.getInteger("kvdb.megabytes", 2048);
@@ -126,7 +131,7 @@ class LargeDataIT {
         awaitKeys(node);
         double seconds = secondsSince(start);
         report("restarted after kill -9 in %.1f s", seconds);
-        assertTrue(seconds < 5 || ENGINE.endsWith("ratis"), seconds + " s"); // Ratis is slower to start.
+        assertTrue(seconds < 5 || IS_RATIS, seconds + " s"); // Ratis is slower to start.
         try (Stream<Path> files = Files.walk(node.data())) {
             assertEquals(
                     1,

@@ -4,6 +4,8 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer.Division;
@@ -12,6 +14,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +64,30 @@ final class DiskStateLogAppender extends GrpcLogAppender {
         SnapshotInfo snapshot = responds && needsSnapshot ? snapshots.snapshotFor(follower) : null;
         isAwaitingSnapshot = needsSnapshot && snapshot == null;
         return snapshot;
+    }
+
+    /**
+     * Ratis's timer keeps each request until its timeout expires, even after the reply. So the requests share a few
+     * buffers, or else the heap would have to hold all that is sent within that time.
+     */
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        Iterable<InstallSnapshotRequestProto> requests = super.newInstallSnapshotRequests(requestId, snapshot);
+        // A buffer is reused only after its request was answered. One more request is read while the others are open.
+        byte[][] buffers = new byte[RatisSettings.OUTSTANDING_CHUNKS + 2][RatisSettings.CHUNK_BYTES];
+        return Iterables.transform(
+                requests,
+                request -> moveInto(buffers[request.getSnapshotChunk().getRequestIndex() % buffers.length], request));
+    }
+
+    private static InstallSnapshotRequestProto moveInto(byte[] buffer, InstallSnapshotRequestProto request) {
+        FileChunkProto chunk = request.getSnapshotChunk().getFileChunks(0);
+        chunk.getData().copyTo(buffer, 0);
+        ByteString data = UnsafeByteOperations.unsafeWrap(buffer, 0, chunk.getData().size());
+        return request.toBuilder()
+                .setSnapshotChunk(request.getSnapshotChunk().toBuilder()
+                        .setFileChunks(0, chunk.toBuilder().setData(data)))
+                .build();
     }
 
     @Override

@@ -48,6 +48,8 @@ final class RatisMembershipChanger {
     private final NodeIdentityFile folder;
     private final RatisServer ratis;
     private volatile boolean closed;
+    /** Whether the last attempt to join ended while a leader was sending this node its data. */
+    private boolean isCatchingUp;
 
     RatisMembershipChanger(EventThread thread, Options options, NodeIdentityFile folder, RatisServer ratis) {
         this.thread = thread;
@@ -95,6 +97,10 @@ final class RatisMembershipChanger {
             try {
                 return work.run();
             } catch (IOException | RuntimeException e) {
+                if (isCatchingUp) {
+                    isCatchingUp = false;
+                    end = System.nanoTime() + options.joinTimeout().toNanos();
+                }
                 if (e instanceof HuckException || closed || System.nanoTime() - end > 0) {
                     throw e;
                 }
@@ -133,6 +139,10 @@ final class RatisMembershipChanger {
     }
 
     private boolean requestJoin() throws IOException {
+        if (ratis.hasLeftCluster()) {
+            throw new HuckException.Stopped("ERR Ratis has ended the join, because the leader was silent for an"
+                    + " election timeout: start this node again, with --learner or with longer election timeouts");
+        }
         IOException last = new IOException("no member has answered");
         for (String address : options.join().orElse("").split(",")) {
             try {
@@ -147,7 +157,12 @@ final class RatisMembershipChanger {
                     ratis.joinCluster(group.getGroupId().getUuid());
                 }
                 members.putIfAbsent(folder.name(), options.learner());
-                check(setConfiguration(group, members));
+                try {
+                    check(setConfiguration(group, members));
+                } catch (IOException e) {
+                    isCatchingUp = ratis.leader() != null;
+                    throw e;
+                }
                 return true;
             } catch (IOException e) {
                 last = e;

@@ -160,6 +160,11 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
+    /** Whether Ratis has closed the division, as it does when a node that is no member misses its leader. */
+    boolean hasLeftCluster() {
+        return group != null && division().isEmpty();
+    }
+
     /**
      * Reads a value from this node's Ratis division; empty if there is no division or the read fails. Ratis checks its
      * state for consistency without a lock, so it throws if the term ends or the log is closed during the read.

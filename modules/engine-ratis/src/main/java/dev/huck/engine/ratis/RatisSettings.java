@@ -29,8 +29,17 @@ final class RatisSettings {
     private static final long ENTRY_OVERHEAD_BYTES = 4 * MEGABYTE;
 
     private static final int OUTSTANDING_APPENDS = 128;
+    private static final int MAX_ENTRIES_PER_APPEND = 4;
+    private static final long HEAP_PER_OUTSTANDING_APPEND = 16 * MEGABYTE;
+    private static final int CACHED_SEGMENTS = 3;
     private static final long MIN_SEGMENT_BYTES = 16 << 10;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
+    /** G1 gives a larger array whole regions of a small heap. */
+    static final int CHUNK_BYTES = 256 << 10;
+    /** How many chunks of a snapshot may be unanswered. */
+    static final int OUTSTANDING_CHUNKS = 8;
+
+    private static final Duration TRANSFER_STALL_TIMEOUT = Duration.ofSeconds(15);
 
     private RatisSettings() {}
 
@@ -71,7 +80,19 @@ final class RatisSettings {
         long segment = Math.min(Runtime.getRuntime().maxMemory() / 64, options.snapshotEveryBytes());
         segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MEGABYTE));
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
+        // A follower that catches up holds all unanswered appends in its heap, which is taken to be like the leader's.
+        long appends = Runtime.getRuntime().maxMemory() / HEAP_PER_OUTSTANDING_APPEND;
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(
+                properties, (int) Math.max(2, Math.min(OUTSTANDING_APPENDS, appends)));
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, MAX_ENTRIES_PER_APPEND);
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(CHUNK_BYTES));
+        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, OUTSTANDING_CHUNKS);
+        // Ratis restarts an interrupted transfer from its beginning, and a receiver may need seconds for a sync.
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, of(TRANSFER_STALL_TIMEOUT));
+        if (RaftServerConfigKeys.stagingTimeout(properties).compareTo(of(TRANSFER_STALL_TIMEOUT)) < 0) {
+            RaftServerConfigKeys.setStagingTimeout(properties, of(TRANSFER_STALL_TIMEOUT));
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -46,6 +47,8 @@ final class RatisSnapshotStorage implements StateMachineStorage {
     private final SnapshotStore snapshots;
     private final Path data;
     private @Nullable Path folder;
+    /** The folder in which Ratis receives snapshots, and leaves unfinished transfers behind. */
+    private @Nullable File transfers;
     /** The position of the newest snapshot at the last cleanup. */
     private @Nullable LogPosition newestAtLastCleanup;
     /** The received snapshot that is being copied. Ratis has already purged the entries that it covers. */
@@ -62,7 +65,8 @@ final class RatisSnapshotStorage implements StateMachineStorage {
 
     @Override
     public synchronized void init(RaftStorage storage) throws IOException {
-        FileUtils.deleteFully(storage.getStorageDir().getTmpDir()); // It holds unfinished transfers.
+        transfers = storage.getStorageDir().getTmpDir();
+        FileUtils.deleteFully(transfers);
         folder = storage.getStorageDir().getStateMachineDir().toPath();
     }
 
@@ -113,11 +117,20 @@ final class RatisSnapshotStorage implements StateMachineStorage {
     SnapshotStore.SnapshotInfo importReceived() throws IOException {
         SingleFileSnapshotInfo received = beginImport();
         try {
+            deleteUnfinishedTransfers();
             return copy(received);
         } finally {
             synchronized (this) {
                 importing = null;
             }
+        }
+    }
+
+    private void deleteUnfinishedTransfers() {
+        try {
+            FileUtils.deleteFully(RatisReplicator.requireWired(transfers));
+        } catch (IOException e) {
+            LoggerFactory.getLogger("dev.huck.raft").warn("can't delete {}: {}", transfers, e.toString());
         }
     }
 
