@@ -98,9 +98,7 @@ public final class SnapshotTaker {
         Snapshot whole = out -> {
             clients.writeTo(out);
             snapshot.writeTo(out);
-            if (state.epoch() != epoch || state.outOfServiceError() != null) {
-                throw new IOException("the machine has been replaced meanwhile, and its state may be wrong");
-            }
+            checkNotReplaced(epoch);
         };
         inProgress.incrementAndGet();
         snapshotThread.execute(() -> {
@@ -127,8 +125,17 @@ public final class SnapshotTaker {
         }
         commit(disk);
         EngineState at = state.engineState();
-        snapshotThread.execute(() ->
-                save(at.position(), () -> files.saveMarker(at.position(), at.configuration(), at.stamp(), at.digest())));
+        int epoch = state.epoch();
+        snapshotThread.execute(() -> save(at.position(), () -> {
+            checkNotReplaced(epoch);
+            return files.saveMarker(at.position(), at.configuration(), at.stamp(), at.digest());
+        }));
+    }
+
+    private void checkNotReplaced(int epoch) throws IOException {
+        if (state.epoch() != epoch || state.outOfServiceError() != null) {
+            throw new IOException("the machine has been replaced meanwhile, and its state may be wrong");
+        }
     }
 
     /**
