@@ -18,6 +18,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.testing.MemoryDisk;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ class BackupRestorerTest {
 
     private void restore(Path backup) throws IOException {
         Options options = Options.builder().restore(backup).build();
-        BackupRestorer.restoreIfRequested(world, options, "host:1", SingleNumberMachine::new);
+        BackupRestorer.restoreIfRequested(world, options, "host:1", MachineSource.inHeap(SingleNumberMachine::new));
     }
 
     @Test
