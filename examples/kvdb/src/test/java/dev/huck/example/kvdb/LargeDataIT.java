@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class LargeDataIT {
-    private static final String JVM_FLAGS = "-Xmx128m -XX:-UsePerfData";
     private static final boolean IS_RATIS = "ratis".equals(System.getProperty("kvdb.engine"));
+    private static final String JVM_FLAGS = (IS_RATIS ? "-Xmx512m" : "-Xmx128m") + " -XX:-UsePerfData";
     /** Ratis ends a join if the leader pauses for an election timeout. */
     private static final String[] ENGINE = IS_RATIS
             ? new String[] {"--engine=ratis", "--election-timeout-min=1500ms", "--election-timeout-max=2s"}
