@@ -75,7 +75,9 @@ class LargeDataIT {
         try (ClusterProcesses restored = new ClusterProcesses(folder.resolve("restored")).launcher("kvdb")) {
             restored.jvm(JVM_FLAGS);
             long start = System.nanoTime();
-            NodeProcess node = restored.prepare(List.of(ENGINE, "--restore", backup.toString()));
+            NodeProcess node = restored.prepare(
+                    Stream.concat(Stream.of(ENGINE), Stream.of("--restore", backup.toString()))
+                            .toList());
             node.launch();
             while (!(node.result("DBSIZE") instanceof Result.Int)) {
                 assertTrue(node.isAlive() && secondsSince(start) < TRANSFER_TIMEOUT.toSeconds(), node.stderr());
