@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs nodes with a heap of 128 MB and with 2 GB of random data, and prints what it measures. Needs 25 GB of free disk
- * space; {@code -Dkvdb.megabytes} sets another size of the data. {@code -Dkvdb.engine=ratis} needs that engine's jars in
- * the folder that {@code HUCK_JARS} names.
+ * space; {@code -Dkvdb.megabytes} sets another size of the data. {@code -Dkvdb.engine=ratis} needs that engine's jars
+ * in the folder that {@code HUCK_JARS} names.
  */
 @Tag("long")
 class LargeDataIT {
@@ -58,11 +58,12 @@ class LargeDataIT {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void dataLargerThanTheHeapSurvivesAKillAndReachesANewNodeAndABackup() throws Exception {
         Path backup = folder.resolve("backup");
+        double restartSeconds;
         try (ClusterProcesses cluster = new ClusterProcesses(folder.resolve("cluster"), ENGINE).launcher("kvdb")) {
             cluster.jvm(JVM_FLAGS);
             cluster.grow(3);
             fill(cluster.awaitLeader());
-            killAndRestart(cluster.awaitLeader());
+            restartSeconds = killAndRestart(cluster.awaitLeader());
             NodeProcess fourth = joinUnderLoad(cluster);
             assertHasAllKeys(fourth);
             for (NodeProcess node : cluster.nodes()) {
@@ -87,6 +88,8 @@ class LargeDataIT {
             report("restored the backup in %.1f s", secondsSince(start));
             assertHasAllKeys(node);
         }
+        // This check comes last, so that a busy computer still runs the other steps. Ratis is slower to start.
+        assertTrue(restartSeconds < 5 || IS_RATIS, "the restart took " + restartSeconds + " s");
     }
 
     /** The keys are written in random order, as RocksDB would not have to merge files of ascending keys. */
@@ -124,7 +127,7 @@ class LargeDataIT {
                 MEGABYTES, secondsSince(start), slowest, leader.stats().get("term"));
     }
 
-    private void killAndRestart(NodeProcess node) throws Exception {
+    private double killAndRestart(NodeProcess node) throws Exception {
         node.kill();
         long start = System.nanoTime();
         node.start();
@@ -133,13 +136,13 @@ class LargeDataIT {
         awaitKeys(node);
         double seconds = secondsSince(start);
         report("restarted after kill -9 in %.1f s", seconds);
-        assertTrue(seconds < 5 || IS_RATIS, seconds + " s"); // Ratis is slower to start.
         try (Stream<Path> files = Files.walk(node.data())) {
             assertEquals(
                     1,
                     files.filter(file -> file.toString().contains("librocksdbjni"))
                             .count());
         }
+        return seconds;
     }
 
     private NodeProcess joinUnderLoad(ClusterProcesses cluster) throws Exception {
