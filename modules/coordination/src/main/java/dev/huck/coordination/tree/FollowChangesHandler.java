@@ -11,12 +11,18 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Serves one {@code FOLLOW} command: sends changes to the client as they happen. The handler has no queue, only a
  * position in the tree's change history. So a slow client costs no memory, and gets an error if it has missed changes.
  */
 final class FollowChangesHandler implements ByteHandler, MessageListener {
+    private static final Executor AFTER_PROGRESS_INTERVAL =
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
+
     private final TreeChangeFilter filter;
     private final ByteConnection connection;
     private final Client client;
@@ -30,6 +36,7 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     private boolean isReading = true;
 
     private boolean hasNewChanges;
+    private boolean isReportingProgress;
     private boolean isClosed;
 
     private FollowChangesHandler(Caller caller, TreeChangeFilter filter, ByteConnection connection) {
@@ -118,17 +125,32 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
             return;
         }
         isReading = false;
+        if (filter.wantsProgress() && !isReportingProgress) {
+            isReportingProgress = true;
+            reportProgress();
+        }
         for (Result event : ((Result.Array) FollowChangesReplyEncoder.field(changes, "events")).elements()) {
             if (filter.isOnce()) {
                 end(event);
                 return;
             }
-            connection.write(encoder.pushed(event));
+            connection.write(encoder.pushed("change", event));
         }
         position = FollowChangesReplyEncoder.field(changes, "until").asLong();
         hasNewChanges |=
                 position < FollowChangesReplyEncoder.field(changes, "newest").asLong();
         proceed();
+    }
+
+    /** Sends the position now and at intervals, but adds nothing to the buffer of a client that does not read. */
+    private synchronized void reportProgress() {
+        if (isClosed) {
+            return;
+        }
+        if (connection.isWritable()) {
+            connection.write(encoder.pushed("position", new Result.Int(position)));
+        }
+        AFTER_PROGRESS_INTERVAL.execute(this::reportProgress);
     }
 
     private void end(Result last) {

@@ -24,12 +24,12 @@ record FollowChangesReplyEncoder(int protocol) {
         throw new IllegalArgumentException("there is no " + name);
     }
 
-    /** Encodes a change event as a push message, which RESP3 clients can distinguish from a reply. */
-    ByteBuffer pushed(Result event) {
+    /** Encodes a push message of the given kind, which RESP3 clients can distinguish from a reply. */
+    ByteBuffer pushed(String kind, Result content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         line(out, protocol >= 3 ? '>' : '*', "2");
-        bulk(out, "change".getBytes(StandardCharsets.US_ASCII));
-        write(out, event);
+        bulk(out, kind.getBytes(StandardCharsets.US_ASCII));
+        write(out, content);
         return ByteBuffer.wrap(out.toByteArray());
     }
 

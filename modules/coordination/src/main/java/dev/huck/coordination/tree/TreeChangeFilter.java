@@ -20,6 +20,7 @@ final class TreeChangeFilter {
 
     private boolean isSubtree;
     private boolean isOnce;
+    private boolean wantsProgress;
     private long after = NOW;
     private int limit = 1_000;
 
@@ -36,11 +37,11 @@ final class TreeChangeFilter {
         return filter;
     }
 
-    /** Parses {@code FOLLOW path [SUBTREE] [AFTER change] [ONCE]}. */
+    /** Parses {@code FOLLOW path [SUBTREE] [AFTER change] [ONCE] [PROGRESS]}. */
     static TreeChangeFilter ofFollow(Command command) {
         TreeChangeFilter filter = new TreeChangeFilter();
         filter.path = TreePath.of(command, 0);
-        filter.read(command, Set.of("subtree", "after", "once"));
+        filter.read(command, Set.of("subtree", "after", "once", "progress"));
         return filter;
     }
 
@@ -55,6 +56,7 @@ final class TreeChangeFilter {
                 case "path" -> path = TreePath.of(command, ++at);
                 case "after" -> after = number(command, ++at);
                 case "subtree" -> isSubtree = true;
+                case "progress" -> wantsProgress = true;
                 default -> isOnce = true;
             }
         }
@@ -79,6 +81,10 @@ final class TreeChangeFilter {
 
     boolean isOnce() {
         return isOnce;
+    }
+
+    boolean wantsProgress() {
+        return wantsProgress;
     }
 
     boolean isAll() {

@@ -45,7 +45,7 @@ final class TreeChangesCommand {
                         "[SUBTREE]"));
         table.takeover(
                 "follow",
-                arity(1, 5),
+                arity(1, 6),
                 (caller, command, connection) ->
                         FollowChangesHandler.of(caller, command, connection, leaderLossMonitor),
                 spec -> spec.keys(1, 1, 1)
@@ -55,7 +55,8 @@ final class TreeChangesCommand {
                                 "path",
                                 "[SUBTREE]",
                                 "[AFTER change]",
-                                "[ONCE]"));
+                                "[ONCE]",
+                                "[PROGRESS]"));
     }
 
     private void run(ReadContext context, Command command, Reply reply) {

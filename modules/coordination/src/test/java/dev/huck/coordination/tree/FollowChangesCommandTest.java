@@ -10,6 +10,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.EOFException;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,30 @@ class FollowChangesCommandTest {
             assertEquals("/a (nil)", next(below));
             assertEquals("/a itself", next(one));
             assertEquals("/a (nil)", next(one));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void followWithProgressBeginsWithItsPosition(int protocol) throws IOException {
+        NODE.send("KEY", "PUT", "/progress", "before");
+        try (RespTestClient wire = connect()) {
+            wire.result("HELLO", protocol);
+            assertEquals(
+                    "[position " + newest() + "]",
+                    CoordinatorShell.text(wire.result("FOLLOW", "/progress", "PROGRESS")));
+            NODE.send("KEY", "PUT", "/progress", "after");
+            assertEquals("/progress after", next(wire));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void positionOfIdleFollowerAdvancesWithChangesElsewhere() throws IOException {
+        try (RespTestClient wire = connect()) {
+            wire.result("FOLLOW", "/idle", "PROGRESS");
+            NODE.send("KEY", "PUT", "/elsewhere", "1");
+            assertEquals("[position " + newest() + "]", CoordinatorShell.text(wire.receiveResult()));
         }
     }
 
