@@ -87,6 +87,10 @@ record HttpWritePrecondition(List<List<Object>> alternatives, int status) {
         return new HttpWritePrecondition(List.of(List.of(arguments)), status);
     }
 
+    boolean isUnconditional() {
+        return alternatives.equals(List.of(List.of()));
+    }
+
     /** Sends the command {@code KEY} with each alternative in turn, until one of them is met. */
     CompletionStage<Answer> write(Client client, List<Object> arguments) {
         CompletionStage<Answer> result = CompletableFuture.completedFuture(NO_STRONG_TAG);

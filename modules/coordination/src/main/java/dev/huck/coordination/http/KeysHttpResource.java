@@ -65,7 +65,7 @@ final class KeysHttpResource implements Resource {
     }
 
     private CompletionStage<Response> read(Request request) {
-        HttpReadParameters given = HttpReadParameters.of(request, "children", "stream", "after", "role");
+        HttpReadParameters given = HttpReadParameters.of(request, "children", "stream", "count", "after", "role");
         boolean withChildren = given.isTrue("children");
         // Tansu answers from the local, possibly stale state by default. Here the client must ask for that.
         ReadOptions options =
@@ -74,22 +74,31 @@ final class KeysHttpResource implements Resource {
                     case "leader" -> ReadOptions.DEFAULT;
                     default -> throw new IllegalArgumentException("role is any or leader");
                 };
+        if (given.text("count").isPresent() && (!withChildren || given.isTrue("stream"))) {
+            throw new IllegalArgumentException("count needs children=true, without stream");
+        }
         if (given.isTrue("stream")) {
             return streams.answer(request, withChildren, given.text("after").orElse(null));
         }
-        if (given.text("after").isPresent()) {
-            throw new IllegalArgumentException("after needs stream=true");
+        if (given.text("after").isPresent() && !withChildren) {
+            throw new IllegalArgumentException("after needs stream=true or children=true");
         }
-        return get(request, withChildren, options);
+        List<Object> arguments = new ArrayList<>(List.of("get", path(request)));
+        if (withChildren) {
+            arguments.add("children");
+            given.text("count").ifPresent(count -> arguments.addAll(List.of("count", count)));
+            given.text("after").ifPresent(child -> arguments.addAll(List.of("after", child)));
+        }
+        return get(request, Command.of("key", arguments.toArray()), withChildren, options);
     }
 
     static String path(Request request) {
         return request.below().isEmpty() ? "/" : request.below();
     }
 
-    private static CompletionStage<Response> get(Request request, boolean withChildren, ReadOptions options) {
+    private static CompletionStage<Response> get(
+            Request request, Command command, boolean withChildren, ReadOptions options) {
         String path = path(request);
-        Command command = withChildren ? Command.of("key", "get", path, "children") : Command.of("key", "get", path);
         Client client = request.client();
         return client.send(options, command).thenCompose(result -> {
             if (!(result instanceof Result.Nil)) {
@@ -205,7 +214,13 @@ final class KeysHttpResource implements Resource {
         HttpWritePrecondition condition =
                 HttpWritePrecondition.of(request, new HttpWriteParameters(request, request.form()));
         List<Object> arguments = List.of("delete", path(request));
-        return condition.write(request.client(), arguments).thenApply(answer -> {
+        // A condition cannot hold for a deletion that takes many commands.
+        CompletionStage<Answer> deleted = condition
+                .write(request.client(), arguments)
+                .thenCompose(answer -> condition.isUnconditional() && LargeDirectoryDeletion.isNeeded(answer)
+                        ? LargeDirectoryDeletion.run(request.client(), path(request))
+                        : CompletableFuture.completedFuture(answer));
+        return deleted.thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
                 return CommandErrorHttpMapper.of(answer, condition.status())
                         .with(NodeStatusHeaders.headers(request.node()));

@@ -27,6 +27,9 @@ final class TansuJsonDocuments {
         node.maps("children").forEach(child -> children.put(child.text("key"), of(child)));
         Map<String, @Nullable Object> all = of(node);
         all.put("children", children);
+        if (node.has("next")) {
+            all.put("next", node.text("next"));
+        }
         return all;
     }
 

@@ -9,11 +9,9 @@ import dev.huck.coordination.tree.state.TreeState;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +32,14 @@ final class TreeKeyCommands {
 
     void declare(CommandTable.Builder table) {
         table.container("key", "Values by path, with what is known about them.");
-        table.read("key|get", arity(2, 3), this::get, spec -> spec.keys(2, 2, 1)
+        table.read("key|get", arity(2, 7), this::get, spec -> spec.keys(2, 2, 1)
                 .check(TreeKeyCommands::checkGet)
-                .help("Returns a node, or null if there is none.", "path", "[CHILDREN]"));
+                .help(
+                        "Returns a node, or null if there is none.",
+                        "path",
+                        "[CHILDREN]",
+                        "[COUNT children]",
+                        "[AFTER child]"));
     }
 
     /** Returns the {@code KEY} commands that write. */
@@ -61,8 +64,8 @@ final class TreeKeyCommands {
 
     private static void checkGet(Command command) {
         TreePath.of(command, 1);
-        if (command.count() == 3 && !command.is(2, "children")) {
-            throw new CommandException("ERR only CHILDREN can follow the path");
+        if (command.count() > 2) {
+            ChildrenPage.of(command);
         }
     }
 
@@ -76,28 +79,10 @@ final class TreeKeyCommands {
         }
         Map<String, @Nullable Object> found = TreeReplyMaps.of(node, path.text(), context);
         found.put("index", state.newest());
-        if (command.count() == 3) {
-            found.put("children", children(node, path, context));
+        if (command.count() > 2) {
+            ChildrenPage.of(command).addTo(found, node, context);
         }
         reply.value(found);
-    }
-
-    private static List<Map<String, @Nullable Object>> children(TreeNode node, TreePath path, ReadContext context) {
-        if (node.children().size() > TreeLimits.MAX_LISTED_NODES) {
-            throw new CommandException(
-                    "TOOLARGE " + path + " has " + node.children().size() + " nodes; CHILDREN is for up to "
-                            + TreeLimits.MAX_LISTED_NODES + ", LS lists more in parts");
-        }
-        List<Map<String, @Nullable Object>> children = new ArrayList<>();
-        node.children().forEach((name, child) -> {
-            if (child.exists(context)) {
-                String below = TreePath.child(path.text(), name);
-                Map<String, @Nullable Object> one = TreeReplyMaps.of(child, below, context);
-                one.put("key", below);
-                children.add(one);
-            }
-        });
-        return children;
     }
 
     static int checkPut(Command command) {
