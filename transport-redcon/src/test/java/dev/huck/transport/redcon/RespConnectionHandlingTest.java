@@ -2,6 +2,7 @@ package dev.huck.transport.redcon;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.ClientConnection;
@@ -148,7 +149,7 @@ class RespConnectionHandlingTest {
                 "OPTIONS * HTTP/1.1\r\n\r\nECHO x\r\n",
                 "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nECHO x\r\n",
                 "Host: x\r\nECHO x\r\n",
-                "*1\r\n$4\r\npost\r\nECHO x\r\n",
+                "*0\r\npost\r\nECHO x\r\n",
             })
     void httpRequestClosesTheConnectionWithoutExecutingCommands(String request) throws IOException {
         assertEquals("", served.connect().send(request).readToEnd());
@@ -159,6 +160,16 @@ class RespConnectionHandlingTest {
     void commandNamedPostIsNotMistakenForHttp() throws IOException {
         served.exchange("*2\r\n$4\r\nPOST\r\n$5\r\nhello\r\n");
         assertEquals(List.of("post"), served.engine.executed);
+    }
+
+    @Test
+    void arraysAreNeverMistakenForHttpButALaterLineIs() throws IOException {
+        served.exchange("*1\r\n$4\r\nPOST\r\n" + "*2\r\n$4\r\nPOST\r\n$2\r\n/a\r\n"
+                + "*3\r\n$3\r\nPUT\r\n$1\r\na\r\n$8\r\nHTTP/1.1\r\n");
+        assertEquals(List.of("post", "post", "put"), served.engine.executed);
+
+        served.connect().send("*1\r\n$4\r\nPING\r\nPOST / HTTP/1.1\r\nLATE\r\n").readToEnd();
+        assertFalse(served.engine.executed.contains("late"));
     }
 
     @Test

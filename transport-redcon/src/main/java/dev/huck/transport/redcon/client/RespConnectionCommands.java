@@ -113,10 +113,11 @@ public final class RespConnectionCommands {
     /**
      * Handles a command if it is a transport command, an HTTP request, or part of a refused transaction.
      *
+     * @param isInline whether the command was a line of text; an array is never a line of an HTTP request
      * @return false if the command must be submitted to the engine
      */
-    boolean tryHandle(RespDispatcher dispatcher, Command command) {
-        if (http.isRequest(command)) {
+    boolean tryHandle(RespDispatcher dispatcher, Command command, boolean isInline) {
+        if (isInline && http.isRequest(command)) {
             http.logRefusal(dispatcher.connection().remote());
             dispatcher.abort();
             return true;

@@ -55,7 +55,7 @@ public final class RespDispatcher {
     }
 
     /** Dispatches one command. Must not be called after {@link #end}. */
-    void dispatch(Command command) {
+    void dispatch(Command command, boolean isInline) {
         if (isOverLimit && !commands.servesWhileFull(command) && !session.servesWhileFull(command)) {
             connection.traffic().countRejected();
             end(sink -> sink.error(ClientRegistry.MAX_CLIENTS_ERROR));
@@ -68,7 +68,7 @@ public final class RespDispatcher {
         }
         info().command(command.name());
         hasUnflushedCommands = true;
-        if (!commands.tryHandle(this, command)) {
+        if (!commands.tryHandle(this, command, isInline)) {
             session.submit(command);
         }
         tracking.afterCommand(command);

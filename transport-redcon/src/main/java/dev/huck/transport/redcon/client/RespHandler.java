@@ -174,7 +174,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         try {
             Command command = next();
             while (command != null && !holdIfPaused(context, command)) {
-                dispatcher.dispatch(command);
+                dispatcher.dispatch(command, decoder.wasInline());
                 if (!dispatcher.transaction().isOpen()) {
                     partialSince = 0;
                 }
@@ -210,7 +210,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         }
         held = null;
         if (!holdIfPaused(context, command)) { // The pause may have been extended.
-            dispatcher.dispatch(command);
+            dispatcher.dispatch(command, decoder.wasInline());
             connection.paused(false);
             endBatch(context);
         }

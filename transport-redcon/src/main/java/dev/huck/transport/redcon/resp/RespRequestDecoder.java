@@ -60,6 +60,7 @@ public final class RespRequestDecoder {
     private int bulk = -1;
 
     private boolean unauthenticated;
+    private boolean wasInline;
     private int[] bounds = NO_BOUNDS;
     private int filled;
 
@@ -101,6 +102,7 @@ public final class RespRequestDecoder {
                 advance(newline + 1);
                 start = position;
                 if (command != null) {
+                    wasInline = true;
                     return command;
                 }
             } else if (missing == 0 && !arrayHeader()) {
@@ -114,6 +116,11 @@ public final class RespRequestDecoder {
             clear(); // idle connections hold no memory
         }
         return null;
+    }
+
+    /** Whether the command that {@link #next} has returned last was a line of text, and not an array. */
+    public boolean wasInline() {
+        return wasInline;
     }
 
     /** Discards all data. */
@@ -301,6 +308,7 @@ public final class RespRequestDecoder {
         Command command = new Command(buffer, filled == bounds.length ? bounds : Arrays.copyOf(bounds, filled));
         start = position;
         filled = 0;
+        wasInline = false;
         return command;
     }
 
