@@ -17,7 +17,8 @@ import java.util.Optional;
  *
  * <p><b>Threads.</b> {@link #open} may run on another thread than the commands. A transaction begins and ends on one
  * thread, and no two methods run at once. Only {@link Snapshot#writeTo} and {@link Snapshot#discard} run beside
- * commands, commits and rollbacks.
+ * commands, commits and rollbacks. As an exception, a command that has thrown an {@link Error} is repeated on a thread
+ * with a larger stack, while the transaction's thread waits.
  *
  * <p><b>On failure.</b> If {@link #commit}, {@link #rollback} or {@link #clear} throws an exception, the node stops.
  */
