@@ -29,6 +29,14 @@ final class ExceptionCodec {
     private static final Set<String> RESERVED_CODES =
             Set.of("ERR", "GAP", "ACKNOWLEDGED", "NOREPLY", "NOPERM", "NOAUTH");
 
+    /** HotSpot throws these without a message once the code is compiled, which happens at another time on each node. */
+    private static final Set<Class<?>> WITH_UNRELIABLE_MESSAGE = Set.of(
+            ArithmeticException.class,
+            ArrayIndexOutOfBoundsException.class,
+            ArrayStoreException.class,
+            ClassCastException.class,
+            NullPointerException.class);
+
     private final Class<?> type;
     private final String code;
     private final Constructor<?> constructor;
@@ -100,7 +108,7 @@ final class ExceptionCodec {
     String encode(Throwable thrown, int version) {
         StringBuilder error = new StringBuilder(code);
         Map<String, @Nullable Object> values = new LinkedHashMap<>();
-        String message = thrown.getMessage();
+        String message = WITH_UNRELIABLE_MESSAGE.contains(thrown.getClass()) ? null : thrown.getMessage();
         try {
             for (Field field : fields.keySet()) {
                 Object value = field.get(thrown);

@@ -42,7 +42,7 @@ public final class Machines {
     public static <T> Machine of(Class<T> service, T implementation) {
         ServiceInterface methods;
         try {
-            methods = ServiceInterface.of(service);
+            methods = ServiceInterface.served(service, implementation instanceof DiskState);
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }

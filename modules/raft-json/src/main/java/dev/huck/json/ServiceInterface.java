@@ -35,8 +35,7 @@ final class ServiceInterface {
             try {
                 add(type, method);
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        type.getSimpleName() + "." + method.getName() + " is not supported: " + e.getMessage(), e);
+                throw unsupported(type, method.getName(), e);
             }
         }
         if (byCommand.isEmpty()) {
@@ -51,6 +50,24 @@ final class ServiceInterface {
      */
     static ServiceInterface of(Class<?> type) {
         return CACHE.get(type);
+    }
+
+    /** Like {@link #of}, but also checks that a node can serve the methods with its kind of state. */
+    static ServiceInterface served(Class<?> type, boolean isOnDisk) {
+        ServiceInterface service = of(type);
+        for (ServiceMethod method : service.methods()) {
+            try {
+                method.checkState(isOnDisk);
+            } catch (IllegalArgumentException e) {
+                throw unsupported(type, method.javaName(), e);
+            }
+        }
+        return service;
+    }
+
+    private static IllegalArgumentException unsupported(Class<?> type, String method, IllegalArgumentException reason) {
+        return new IllegalArgumentException(
+                type.getSimpleName() + "." + method + " is not supported: " + reason.getMessage(), reason);
     }
 
     private void add(Class<?> type, Method method) {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.ReadContext;
@@ -103,7 +104,7 @@ final class ServiceMethod {
         }
         if (IOException.class.isAssignableFrom(exception)) {
             throw new IllegalArgumentException(exception.getName() + " can't be a result, because an IOException counts"
-                    + " as a failure of the node: extend Exception, or declare IOException");
+                    + " as a failure of the node: throw a subclass of Exception instead");
         }
         if (exception.isSealed()) {
             Arrays.stream(exception.getPermittedSubclasses()).forEach(this::declare);
@@ -120,6 +121,31 @@ final class ServiceMethod {
             position++;
         }
         exceptions.add(position, codec);
+    }
+
+    /** Checks what depends on where the state is, and throws {@link IllegalArgumentException} if it is unsupported. */
+    void checkState(boolean isOnDisk) {
+        if (isOnDisk && Arrays.stream(DiskState.class.getMethods()).anyMatch(this::hasSignatureOf)) {
+            throw new IllegalArgumentException(
+                    "it is also a method of DiskState, which only the node may call: rename the method");
+        }
+        // Without a store, only the arguments and the state can cause the exception, so every node would fail for good.
+        if (!isOnDisk
+                && Arrays.stream(method.getExceptionTypes())
+                        .anyMatch(type -> type == IOException.class || type == UncheckedIOException.class)) {
+            throw new IllegalArgumentException("an I/O exception counts as a failure of the node, so only the service"
+                    + " of a DiskState may declare it: catch it, and throw an exception of your own");
+        }
+    }
+
+    private boolean hasSignatureOf(Method other) {
+        return method.getName().equals(other.getName())
+                && Arrays.equals(method.getParameterTypes(), other.getParameterTypes());
+    }
+
+    /** Returns the method's name in Java. */
+    String javaName() {
+        return method.getName();
     }
 
     /** Returns the command's name. */

@@ -81,6 +81,16 @@ class ServiceInterfaceTest {
         long time();
     }
 
+    interface Parser {
+        @Write
+        void parse(String json) throws IOException;
+    }
+
+    interface Clearable {
+        @Write
+        void clear() throws IOException;
+    }
+
     static final class Clock implements BuiltIn {
         long now;
 
@@ -108,6 +118,34 @@ class ServiceInterfaceTest {
         assertRefused(NodeFailure.class, "a failure of the node");
         assertRefused(ReservedCode.class, "BUSY is one of Huck's error codes");
         assertThrows(HuckException.StartFailed.class, () -> Machines.of(Unmarked.class, () -> {}));
+    }
+
+    private <T> T onDisk(Class<T> service) {
+        Class<?>[] interfaces = {service, DiskState.class};
+        return service.cast(
+                Proxy.newProxyInstance(getClass().getClassLoader(), interfaces, (proxy, method, arguments) -> null));
+    }
+
+    @Test
+    void onlyTheServiceOfAStateOnDiskMayDeclareAnIoException() {
+        String message = assertThrows(HuckException.StartFailed.class, () -> Machines.of(Parser.class, json -> {}))
+                .getMessage();
+        assertTrue(String.valueOf(message).contains("Parser.parse is not supported: an I/O exception"), message);
+        assertInstanceOf(DiskState.class, Machines.of(Parser.class, onDisk(Parser.class)));
+    }
+
+    @Test
+    void methodOfDiskStateCannotBeACommand() {
+        Clearable store = onDisk(Clearable.class);
+        String message = assertThrows(HuckException.StartFailed.class, () -> Machines.of(Clearable.class, store))
+                .getMessage();
+        assertTrue(String.valueOf(message).contains("Clearable.clear is not supported: it is also a method"), message);
+    }
+
+    @Test
+    void replyIsTheSameWhetherOrNotTheJvmOmitsTheMessageOfAnException() {
+        ExceptionCodec codec = new ExceptionCodec(ArithmeticException.class);
+        assertEquals(codec.encode(new ArithmeticException(), 1), codec.encode(new ArithmeticException("/ by zero"), 1));
     }
 
     @Test
