@@ -2,6 +2,7 @@ package dev.huck.coordination;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.lock.LockFeature;
 import dev.huck.coordination.tree.TreeFeature;
@@ -11,6 +12,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.server.HuckServer;
 import java.io.DataInput;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
 public final class Coordinator implements Machine {
@@ -28,8 +31,9 @@ public final class Coordinator implements Machine {
 
     private static final String AFTER_BACKUP = "afterbackup";
 
-    private final LockFeature locks = new LockFeature();
-    private final List<CoordinatorFeature> features = List.of(new TreeFeature(locks::holds), locks);
+    private final TreeFeature tree = new TreeFeature(this::holds, this::requireOpenSession);
+    private final LockFeature locks = new LockFeature(tree.sessionKeys());
+    private final List<CoordinatorFeature> features = List.of(tree, locks);
     private final CommandTable commands;
 
     /** Creates a service with an empty tree and no locks. */
@@ -55,6 +59,19 @@ public final class Coordinator implements Machine {
         HuckServer.of("coordinator", Coordinator::new)
                 .description("Keeps a tree of values, locks and elections for programs that work together.")
                 .run(arguments);
+    }
+
+    private boolean holds(String path, long token) {
+        return locks.holds(path, token);
+    }
+
+    private void requireOpenSession(UUID id) {
+        locks.requireOpenSession(id);
+    }
+
+    @Override
+    public VersionRange versions() {
+        return CommandVersions.SUPPORTED;
     }
 
     @Override

@@ -12,9 +12,6 @@ import java.util.UUID;
  * is woken up only checks the state of its claim.
  */
 final class LockAcquireCommands {
-    static final String ENDED =
-            "ENDED the session has ended, and everything that it held was released: open another one";
-
     private final LockState locks;
 
     LockAcquireCommands(LockState locks) {
@@ -125,7 +122,7 @@ final class LockAcquireCommands {
         UUID id = request.session != null ? request.session : request.implicitSession;
         LockSession session = id == null ? null : locks.sessions.find(id);
         if (session == null) {
-            reply.error(ENDED);
+            reply.error(LockState.ENDED);
             return;
         }
         SynchronizationPrimitive primitive = locks.primitives.get(request.path);
@@ -148,15 +145,7 @@ final class LockAcquireCommands {
 
     private LockSession session(LockAcquireRequest request) {
         if (request.session != null) {
-            LockSession session = locks.findUnexpired(request.session);
-            if (session == null) {
-                throw new CommandException(ENDED);
-            }
-            if (session.isImplicit) {
-                throw new CommandException(
-                        "ERR this session belongs to a single command: open another one with SESSION OPEN");
-            }
-            return session;
+            return locks.requireExplicit(request.session);
         }
         if (request.implicitSession == null) {
             throw new CommandException("ERR this command needs a SESSION here");

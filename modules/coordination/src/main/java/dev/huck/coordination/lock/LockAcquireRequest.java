@@ -1,6 +1,7 @@
 package dev.huck.coordination.lock;
 
 import dev.huck.coordination.feature.PathArgument;
+import dev.huck.coordination.feature.SessionIdArgument;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.Locale;
@@ -91,8 +92,8 @@ final class LockAcquireRequest {
 
     private boolean option(String word, Command command, int at) {
         switch (word) {
-            case "SESSION" -> session = LockArguments.session(command, at);
-            case "OWN" -> implicitSession = LockArguments.session(command, at);
+            case "SESSION" -> session = SessionIdArgument.of(command, at);
+            case "OWN" -> implicitSession = SessionIdArgument.of(command, at);
             case "TTL" -> ttl = LockArguments.ttl(command, at);
             case "LABEL" -> label = LockArguments.text(command, at, "a label");
             case "AS" -> as = LockArguments.text(command, at, "a name");

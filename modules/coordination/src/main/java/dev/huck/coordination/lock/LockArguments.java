@@ -6,8 +6,6 @@ import dev.huck.raft.api.internal.Texts;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import java.util.UUID;
 
 /** Parses single arguments of lock commands. The error replies describe the expected form. */
 final class LockArguments {
@@ -32,20 +30,6 @@ final class LockArguments {
         } catch (CharacterCodingException e) {
             throw new CommandException("ERR " + what + " must be UTF-8");
         }
-    }
-
-    static UUID session(Command command, int argument) {
-        String text = command.string(argument).toLowerCase(Locale.ROOT);
-        try {
-            UUID id = UUID.fromString(text);
-            if (id.toString().equals(text)) {
-                return id;
-            }
-        } catch (IllegalArgumentException e) {
-            // Reported below, like the abbreviated UUIDs that Java accepts.
-        }
-        throw new CommandException("ERR a session's id is what SESSION OPEN has returned, such as"
-                + " 6f1c2a34-5b7d-4e8f-9a0b-1c2d3e4f5a6b");
     }
 
     /** Parses an integer of at least 1. */

@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.coordination.feature.PathArgument;
+import dev.huck.coordination.feature.SessionIdArgument;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
@@ -44,13 +45,13 @@ final class LockCommandTable {
         table.write("session|open", arity(1, 7), withExpiry(sessions::open), spec -> spec.help(
                         "Opens a session and returns its id.", "[TTL seconds]", "[LABEL text]", "[ID uuid]")
                 .check(LockSessionCommands::checkOpen));
-        UnaryOperator<CommandSpec> ofSession = spec -> spec.check(command -> LockArguments.session(command, 1));
+        UnaryOperator<CommandSpec> ofSession = spec -> spec.check(command -> SessionIdArgument.of(command, 1));
         table.write("session|renew", arity(2), withExpiry(sessions::renew), spec -> ofSession
                 .apply(spec)
                 .help("Restarts a session's time to live, and returns it.", "id"));
         table.write("session|close", arity(2), withExpiry(sessions::close), spec -> ofSession
                 .apply(spec)
-                .help("Ends a session, and releases everything that it holds.", "id"));
+                .help("Ends a session, releases its locks, and deletes its keys.", "id"));
         table.read("session|get", arity(2), (context, command, reply) -> sessions.get(command, reply), spec -> ofSession
                 .apply(spec)
                 .help("Shows a session.", "id"));
@@ -211,6 +212,7 @@ final class LockCommandTable {
             try {
                 handler.run(context, command, reply);
             } finally {
+                locks.deleteKeysOfEndedSessions(context);
                 topics.signal(context);
             }
         };

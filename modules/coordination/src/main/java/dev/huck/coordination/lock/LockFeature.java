@@ -1,6 +1,7 @@
 package dev.huck.coordination.lock;
 
 import dev.huck.coordination.feature.CoordinatorFeature;
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -19,12 +20,16 @@ public final class LockFeature implements CoordinatorFeature {
     static final int MAX_EXPIRED_PER_BATCH = 1_000;
 
     final LockWakeupTopics topics = new LockWakeupTopics();
-    final LockState locks = new LockState(topics);
+    final LockState locks;
     private final ImplicitLockSessionAssigner implicitSessions;
 
-    /** Creates the feature with random ids for implicit sessions. */
-    public LockFeature() {
-        this(UUID::randomUUID);
+    /**
+     * Creates the feature with random ids for implicit sessions.
+     *
+     * @param keys the keys that are deleted when their sessions end
+     */
+    public LockFeature(SessionKeys keys) {
+        this(keys, UUID::randomUUID);
     }
 
     /**
@@ -32,7 +37,8 @@ public final class LockFeature implements CoordinatorFeature {
      *
      * @param ids supplies the ids of implicit sessions; may be called on any thread
      */
-    LockFeature(Supplier<UUID> ids) {
+    LockFeature(SessionKeys keys, Supplier<UUID> ids) {
+        this.locks = new LockState(topics, keys);
         this.implicitSessions = new ImplicitLockSessionAssigner(ids);
     }
 
@@ -48,7 +54,7 @@ public final class LockFeature implements CoordinatorFeature {
 
     @Override
     public Command complete(Caller caller, Command command) {
-        LockPermissions.check(caller, command, locks.sessions);
+        LockPermissions.check(caller, command, locks.sessions, locks.keys);
         return implicitSessions.complete(caller, command);
     }
 
@@ -67,6 +73,7 @@ public final class LockFeature implements CoordinatorFeature {
     public void afterBackup(WriteContext context) {
         locks.clock.advanceTo(context.nanos());
         locks.afterBackup(context.nanos() / 1_000);
+        locks.deleteKeysOfEndedSessions(context);
         topics.signal(context);
     }
 
@@ -79,6 +86,7 @@ public final class LockFeature implements CoordinatorFeature {
     public void tick(WriteContext context) {
         locks.clock.advanceTo(context.nanos());
         locks.expire(MAX_EXPIRED_PER_BATCH);
+        locks.deleteKeysOfEndedSessions(context);
         topics.signal(context);
     }
 
@@ -92,6 +100,16 @@ public final class LockFeature implements CoordinatorFeature {
     public boolean holds(String path, long token) {
         SynchronizationPrimitive primitive = locks.primitives.get(path);
         return primitive != null && primitive.granted.containsKey(token);
+    }
+
+    /**
+     * Checks that keys can belong to a session.
+     *
+     * @param id the id of the session
+     * @throws dev.huck.raft.api.CommandException if the session has ended, or was not opened by {@code SESSION OPEN}
+     */
+    public void requireOpenSession(UUID id) {
+        locks.requireExplicit(id);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.SessionIdArgument;
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -16,7 +18,7 @@ final class LockPermissions {
      *
      * @throws CommandException if the command would reach a path that the caller may not use
      */
-    static void check(Caller caller, Command command, LockSessionIndex sessions) {
+    static void check(Caller caller, Command command, LockSessionIndex sessions, SessionKeys keys) {
         switch (command.name()) {
             case "lock", "election", "semaphore", "barrier" -> {
                 if (command.count() > 0 && command.count() <= 2 && command.is(0, "LIST") && !caller.mayUseAllKeys()) {
@@ -28,6 +30,7 @@ final class LockPermissions {
                     requireAllWithPrefix(caller, "lock", "/");
                 } else if (command.count() == 2 && (command.is(0, "GET") || command.is(0, "CLOSE"))) {
                     requireClaimedPaths(caller, command, sessions);
+                    requireKeys(caller, command, keys);
                 }
             }
             default -> {}
@@ -43,7 +46,7 @@ final class LockPermissions {
     }
 
     private static void requireClaimedPaths(Caller caller, Command command, LockSessionIndex sessions) {
-        LockSession session = caller.mayUseAllKeys() ? null : sessions.find(LockArguments.session(command, 1));
+        LockSession session = caller.mayUseAllKeys() ? null : sessions.find(SessionIdArgument.of(command, 1));
         if (session == null) {
             return;
         }
@@ -55,6 +58,26 @@ final class LockPermissions {
                 throw new CommandException("NOPERM this session holds or waits for a path that this user may not use");
             }
         }
+    }
+
+    private static void requireKeys(Caller caller, Command command, SessionKeys keys) {
+        if (caller.mayUseAllKeys()) {
+            return;
+        }
+        boolean isRead = command.is(0, "GET");
+        for (String path : keys.paths(SessionIdArgument.of(command, 1))) {
+            boolean mayRead = isRead && may(caller, Command.of("key", "get", path));
+            if (!mayRead && !mayStore(caller, path)) {
+                throw new CommandException("NOPERM this session has a key that this user may not use");
+            }
+        }
+    }
+
+    /** A user that could give a key to a session may also end that session, even without a right to delete keys. */
+    private static boolean mayStore(Caller caller, String path) {
+        return may(caller, Command.of("key", "put", path, ""))
+                || may(caller, Command.of("blob", "put", path, ""))
+                || may(caller, Command.of("create", "blob", path));
     }
 
     /** Returns a command that needs the same permissions as a claim on the primitive. */

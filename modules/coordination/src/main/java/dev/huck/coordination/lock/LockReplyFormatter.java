@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,16 @@ final class LockReplyFormatter {
         return fields;
     }
 
-    Map<String, Object> session(LockSession session) {
+    Map<String, Object> sessionWithKeys(LockSession session) {
+        Map<String, Object> fields = session(session);
+        Collection<String> paths = locks.keys.paths(session.id);
+        if (!paths.isEmpty()) {
+            fields.put("keys", List.copyOf(paths));
+        }
+        return fields;
+    }
+
+    private Map<String, Object> session(LockSession session) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("session", session.id.toString());
         fields.put("label", session.label);

@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.SessionIdArgument;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
@@ -27,7 +28,7 @@ final class LockSessionCommands {
             for (int at = 1; at < command.count(); at += 2) {
                 boolean hasValue = at + 1 < command.count();
                 if (hasValue && command.is(at, "ID")) {
-                    id = LockArguments.session(command, at + 1);
+                    id = SessionIdArgument.of(command, at + 1);
                 } else if (hasValue && command.is(at, "LABEL")) {
                     label = LockArguments.text(command, at + 1, "a label");
                 } else if (hasValue && command.is(at, "TTL")) {
@@ -64,16 +65,16 @@ final class LockSessionCommands {
     }
 
     void renew(WriteContext context, Command command, Reply reply) {
-        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
+        LockSession session = locks.findUnexpired(SessionIdArgument.of(command, 1));
         if (session == null) {
-            throw new CommandException(LockAcquireCommands.ENDED);
+            throw new CommandException(LockState.ENDED);
         }
         locks.renew(session);
         reply.integer(session.ttl / 1_000_000_000L);
     }
 
     void close(WriteContext context, Command command, Reply reply) {
-        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
+        LockSession session = locks.findUnexpired(SessionIdArgument.of(command, 1));
         if (session != null) {
             locks.end(session);
         }
@@ -81,8 +82,8 @@ final class LockSessionCommands {
     }
 
     void get(Command command, Reply reply) {
-        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
-        reply.value(session == null ? null : formatter.session(session));
+        LockSession session = locks.findUnexpired(SessionIdArgument.of(command, 1));
+        reply.value(session == null ? null : formatter.sessionWithKeys(session));
     }
 
     void list(Reply reply) {

@@ -1,6 +1,8 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * that it holds.
  */
 final class LockState {
+    static final String ENDED =
+            "ENDED the session has ended, and everything that it held was released: open another one";
+
     /**
      * Limits the claims and the paths in use together, because commands are delayed while they are copied for a
      * snapshot.
@@ -36,11 +41,17 @@ final class LockState {
     final TreeMap<String, SynchronizationPrimitive> primitives = new TreeMap<>();
     private final TreeSet<LockClaim> claimsWithTimeout = new TreeSet<>(LockClaim.BY_WAIT_DEADLINE);
     private final LockChangeListener listener;
+    final SessionKeys keys;
+
+    /** The sessions that the running command or tick has ended, and whose keys it has yet to delete. */
+    private final List<UUID> endedWithKeys = new ArrayList<>();
+
     long lastToken;
     private int claims;
 
-    LockState(LockChangeListener listener) {
+    LockState(LockChangeListener listener, SessionKeys keys) {
         this.listener = listener;
+        this.keys = keys;
     }
 
     LockSession open(UUID id, String label, long ttl, boolean isImplicit) {
@@ -60,6 +71,19 @@ final class LockState {
         return session == null || (session.deadline <= clock.now() && !session.isProbed) ? null : session;
     }
 
+    /** Returns an unexpired session that a client has opened, or throws. */
+    LockSession requireExplicit(UUID id) {
+        LockSession session = findUnexpired(id);
+        if (session == null) {
+            throw new CommandException(ENDED);
+        }
+        if (session.isImplicit) {
+            throw new CommandException(
+                    "ERR this session belongs to a single command: open another one with SESSION OPEN");
+        }
+        return session;
+    }
+
     void renew(LockSession session) {
         session.isProbed = false;
         sessions.extend(session, clock.now() + session.ttl);
@@ -74,11 +98,20 @@ final class LockState {
     /** Ends a session, which loses everything that it holds. */
     void end(LockSession session) {
         sessions.remove(session);
+        if (!keys.paths(session.id).isEmpty()) {
+            endedWithKeys.add(session.id);
+        }
         List<LockClaim> lost = new ArrayList<>(session.claims);
         lost.forEach(this::drop);
         // Grant only after all claims are dropped, or the ended session could be granted a claim that it still waits
         // for.
         lost.stream().map(claim -> claim.primitive).distinct().forEach(this::grantWaiting);
+    }
+
+    /** Must be called at the end of each command or tick that may have ended a session. */
+    void deleteKeysOfEndedSessions(WriteContext context) {
+        endedWithKeys.forEach(id -> keys.deleteAll(id, context));
+        endedWithKeys.clear();
     }
 
     /**
@@ -91,7 +124,12 @@ final class LockState {
         // probes.
         List<LockSession> expired = new ArrayList<>();
         List<LockSession> waiting = new ArrayList<>();
+        int deletedKeys = 0;
         for (LockSession due : sessions.expired(clock.now(), limit)) {
+            deletedKeys += keys.paths(due.id).size();
+            if (deletedKeys > SessionKeys.MAX_KEYS) {
+                break; // The next tick follows at once.
+            }
             (due.isImplicit && !due.isProbed && isWaiting(due) ? waiting : expired).add(due);
         }
         expired.forEach(this::end);

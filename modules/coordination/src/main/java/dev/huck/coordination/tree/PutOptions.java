@@ -1,5 +1,6 @@
 package dev.huck.coordination.tree;
 
+import dev.huck.coordination.feature.SessionIdArgument;
 import dev.huck.coordination.tree.state.StoredTreeItem;
 import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
@@ -9,12 +10,13 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the options {@code TYPE}, {@code TTL} and {@code IF} of a write, in any order. Parsing stops at the first
- * other word.
+ * Parses the options {@code TYPE}, {@code TTL}, {@code SESSION} and {@code IF} of a write, in any order. Parsing stops
+ * at the first other word.
  */
 final class PutOptions {
     /** One hundred years. */
@@ -26,6 +28,7 @@ final class PutOptions {
     private int end;
     private String type = TreeNodeContent.Blob.TEXT;
     private long ttl;
+    private @Nullable UUID session;
     private @Nullable ItemCondition condition;
 
     /** The condition of the option {@code IF}, on an item or on its absence. */
@@ -52,17 +55,30 @@ final class PutOptions {
             switch (word) {
                 case "type" -> type = type(command.string(end++));
                 case "ttl" -> ttl = ttl(command, end++);
-                default -> condition = condition(allowed.size() > 1);
+                case "session" -> session = SessionIdArgument.of(command, end++);
+                default -> condition = condition(allowed.contains("type"));
             }
+        }
+        if (ttl != 0 && session != null) {
+            throw new CommandException(
+                    "ERR give TTL or SESSION, not both: a key of a session lives as long as the session");
         }
     }
 
     static PutOptions ofPut(Command command, int from) {
-        return new PutOptions(command, from, Set.of("type", "ttl", "if"));
+        return new PutOptions(command, from, Set.of("type", "ttl", "session", "if"));
     }
 
     static PutOptions ofCreate(Command command, int from) {
-        return new PutOptions(command, from, Set.of("ttl"));
+        return new PutOptions(command, from, Set.of("ttl", "session"));
+    }
+
+    static PutOptions ofRefresh(Command command, int from) {
+        PutOptions options = new PutOptions(command, from, Set.of("ttl", "if"));
+        if (options.ttl == 0) {
+            throw new CommandException("ERR give the new time to live: KEY REFRESH path TTL seconds");
+        }
+        return options;
     }
 
     static PutOptions ofDelete(Command command, int from) {
@@ -125,6 +141,12 @@ final class PutOptions {
     /** Returns the expiry time of the item, in the form of {@link StoredTreeItem#deadline}. */
     long deadline(long now) {
         return ttl == 0 ? StoredTreeItem.NO_DEADLINE : now + ttl * StoredTreeItem.SECOND;
+    }
+
+    /** Returns the session to which the item is to belong; null for none. */
+    @Nullable
+    UUID session() {
+        return session;
     }
 
     boolean isConditional() {

@@ -1,6 +1,8 @@
 package dev.huck.coordination.tree;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeSnapshotCodec;
 import dev.huck.coordination.tree.state.TreeState;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -25,23 +28,35 @@ public final class TreeFeature implements CoordinatorFeature {
     private static final Command READ_ROOT = Command.of("key", "get", "/");
 
     private final TreeStore tree = new TreeStore();
-    private final List<TreeWriteOperation> operations = Stream.of(
-                    TreeNodeCommands.operations(),
-                    TreeBlobCommands.operations(),
-                    TreeQueueCommands.operations(),
-                    TreeSetNodeCommands.operations(),
-                    TreeKeyCommands.operations())
-            .flatMap(List::stream)
-            .toList();
+    private final List<TreeWriteOperation> operations;
     private final CasCommand cas;
 
     /**
      * Creates the feature with an empty tree.
      *
      * @param holds tests whether a token holds the lock at a path, for the lock guards of {@code CAS}
+     * @param requireOpenSession throws a {@link CommandException} unless keys can belong to the session with this id
      */
-    public TreeFeature(BiPredicate<String, Long> holds) {
+    public TreeFeature(BiPredicate<String, Long> holds, Consumer<UUID> requireOpenSession) {
+        operations = Stream.of(
+                        TreeNodeCommands.operations(),
+                        TreeBlobCommands.operations(),
+                        TreeQueueCommands.operations(),
+                        TreeSetNodeCommands.operations(),
+                        TreeKeyCommands.operations())
+                .flatMap(List::stream)
+                .map(operation -> operation.requiringOpenSession(requireOpenSession))
+                .toList();
         cas = new CasCommand(tree, operations, holds);
+    }
+
+    /**
+     * Returns the keys that belong to sessions.
+     *
+     * @return a view of this tree
+     */
+    public SessionKeys sessionKeys() {
+        return tree;
     }
 
     @Override
@@ -90,7 +105,22 @@ public final class TreeFeature implements CoordinatorFeature {
             }
             default -> {}
         }
+        if (caller.version() < CommandVersions.SESSION_KEYS) {
+            if (command.name().equals(CasCommand.NAME)) {
+                cas.forEachNestedCommand(command, part -> requireVersion(caller, part));
+            } else {
+                requireVersion(caller, command);
+            }
+        }
         return command;
+    }
+
+    private void requireVersion(Caller caller, Command command) {
+        for (TreeWriteOperation operation : operations) {
+            if (operation.isNameOf(command) && operation.needsSessionKeysVersion(command)) {
+                CommandVersions.require(caller, CommandVersions.SESSION_KEYS);
+            }
+        }
     }
 
     /** Captures a reference to the immutable tree, and a copy of the change history. */

@@ -2,6 +2,7 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.coordination.tree.state.StoredTreeItem;
 import dev.huck.coordination.tree.state.TreeNode;
 import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeKeyCommands {
     /** The argument syntax of {@code KEY PUT} and {@code BLOB PUT}, for help texts. */
-    static final List<String> PUT_SYNTAX =
-            List.of("path", "value", "[TYPE type]", "[TTL seconds]", "[IF MISSING|EXISTS|INDEX index|VALUE value]");
+    static final List<String> PUT_SYNTAX = List.of(
+            "path", "value", "[TYPE type]", "[TTL seconds|SESSION id]", "[IF MISSING|EXISTS|INDEX index|VALUE value]");
 
     private final TreeStore tree;
 
@@ -59,7 +60,16 @@ final class TreeKeyCommands {
                             return PutOptions.ofDelete(command, 2).end();
                         },
                         TreeKeyCommands::delete,
-                        "Deletes a node and all below it, if a condition is met. Returns what it was, or null."));
+                        "Deletes a node and all below it, if a condition is met. Returns what it was, or null."),
+                new TreeWriteOperation(
+                        "key|refresh",
+                        List.of("path", "TTL seconds", "[IF EXISTS|INDEX index|VALUE value]"),
+                        command -> {
+                            TreePath.of(command, 1);
+                            return PutOptions.ofRefresh(command, 2).end();
+                        },
+                        TreeKeyCommands::refresh,
+                        "Restarts a time to live, without a change event."));
     }
 
     private static void checkGet(Command command) {
@@ -98,6 +108,7 @@ final class TreeKeyCommands {
                 path,
                 new TreeNodeContent.Blob(command.bytes(2), options.type()),
                 options.deadline(draft.context().nanos()),
+                options.session(),
                 options.isConditional());
     }
 
@@ -112,6 +123,24 @@ final class TreeKeyCommands {
         stored.put("index", draft.state().newest());
         stored.put("previous", previous);
         reply.value(stored);
+    }
+
+    private static void refresh(TreeTransaction draft, Command command, Reply reply) {
+        TreePath path = TreePath.of(command, 1);
+        PutOptions options = PutOptions.ofRefresh(command, 2);
+        StoredTreeItem item = draft.item(path);
+        options.check(path, item);
+        if (item == null) {
+            throw new CommandException("NOTFOUND " + path + " has no value, or has expired: store it again");
+        }
+        if (item.deadline() == StoredTreeItem.NO_DEADLINE) {
+            throw new CommandException("WRONGTYPE " + path + " has no time to live: "
+                    + (item.session() == null ? "store it with one" : "renew its session"));
+        }
+        draft.refresh(path, options.deadline(draft.context().nanos()));
+        Map<String, @Nullable Object> refreshed = TreeReplyMaps.of(draft.require(path), path.text(), draft.context());
+        refreshed.put("index", draft.state().newest());
+        reply.value(refreshed);
     }
 
     private static void delete(TreeTransaction draft, Command command, Reply reply) {

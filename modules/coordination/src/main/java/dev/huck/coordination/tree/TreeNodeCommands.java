@@ -40,7 +40,7 @@ final class TreeNodeCommands {
         return List.of(
                 new TreeWriteOperation(
                         "create",
-                        List.of("blob|queue|set", "path", "[TTL seconds]"),
+                        List.of("blob|queue|set", "path", "[TTL seconds|SESSION id]"),
                         command -> {
                             empty(command.string(0));
                             TreePath.of(command, 1);
@@ -77,8 +77,9 @@ final class TreeNodeCommands {
             throw new CommandException(
                     "CONFLICT " + path + " exists: a " + there.content().kind());
         }
-        long deadline = PutOptions.ofCreate(command, 2).deadline(draft.context().nanos());
-        draft.put(path, empty(command.string(0)), deadline, false);
+        PutOptions options = PutOptions.ofCreate(command, 2);
+        long deadline = options.deadline(draft.context().nanos());
+        draft.put(path, empty(command.string(0)), deadline, options.session(), false);
         reply.array(2);
         reply.ok();
         reply.integer(draft.require(path).version());

@@ -8,6 +8,7 @@ import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.raft.api.ReadContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Converts tree nodes and change events into maps for replies. Fields that do not apply are omitted. */
@@ -64,6 +65,10 @@ final class TreeReplyMaps {
         all.put("kind", item.content().kind());
         all.put("created", item.created());
         all.put("updated", item.updated());
+        UUID session = item.session();
+        if (session != null) {
+            all.put("session", session.toString());
+        }
     }
 
     private static byte @Nullable [] value(StoredTreeItem item) {

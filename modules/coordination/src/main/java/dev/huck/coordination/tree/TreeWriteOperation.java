@@ -2,12 +2,16 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that changes one tree node. {@link CasCommand} runs several such operations atomically.
@@ -37,12 +41,12 @@ record TreeWriteOperation(
 
     void declare(CommandTable.Builder table, TreeStore tree) {
         int path = syntax.indexOf("path") + words().length;
-        boolean deletes = name.endsWith("delete");
+        boolean needsNoMemory = name.endsWith("delete") || name.endsWith("refresh");
         table.write(
                 name,
                 atLeast(path),
                 (context, command, reply) -> tree.change(context, command, reply, edit),
-                spec -> (deletes ? spec : spec.flags("denyoom"))
+                spec -> (needsNoMemory ? spec : spec.flags("denyoom"))
                         .keys(path, path, 1)
                         .check(this::checkStandalone)
                         .help(summary, syntax.toArray(String[]::new)));
@@ -54,6 +58,31 @@ record TreeWriteOperation(
             throw new CommandException("ERR unexpected '" + command.string(end) + "': use "
                     + String.join(" ", words()).toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax));
         }
+    }
+
+    /** Returns this operation with a check that the session which a command names is open. */
+    TreeWriteOperation requiringOpenSession(Consumer<UUID> requireOpen) {
+        TreeStore.Edit checked = (draft, command, reply) -> {
+            UUID session = session(command);
+            if (session != null) {
+                requireOpen.accept(session);
+            }
+            edit.run(draft, command, reply);
+        };
+        return new TreeWriteOperation(name, syntax, arguments, checked, summary);
+    }
+
+    /** Whether a command of this operation needs {@link CommandVersions#SESSION_KEYS}. */
+    boolean needsSessionKeysVersion(Command command) {
+        return name.equals("key|refresh") || session(command) != null;
+    }
+
+    private @Nullable UUID session(Command command) {
+        return switch (name) {
+            case "blob|put", "key|put" -> PutOptions.ofPut(command, 3).session();
+            case "create" -> PutOptions.ofCreate(command, 2).session();
+            default -> null;
+        };
     }
 
     private String[] words() {

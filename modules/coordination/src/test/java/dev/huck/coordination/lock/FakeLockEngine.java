@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -62,7 +63,7 @@ final class FakeLockEngine {
     FakeLockEngine(long seed, Runnable check) {
         this.random = new Random(seed);
         this.check = check;
-        this.feature = new LockFeature(this::id);
+        this.feature = new LockFeature(SessionKeys.NONE, this::id);
         this.table = table(feature);
     }
 
@@ -193,7 +194,7 @@ final class FakeLockEngine {
     /** Replaces the state by a copy restored from its snapshot, and checks that the copy has the same snapshot. */
     void restore() {
         byte[] before = snapshot(feature);
-        LockFeature fresh = new LockFeature(this::id);
+        LockFeature fresh = new LockFeature(SessionKeys.NONE, this::id);
         try {
             fresh.restore(new DataInputStream(new ByteArrayInputStream(before)));
         } catch (IOException e) {

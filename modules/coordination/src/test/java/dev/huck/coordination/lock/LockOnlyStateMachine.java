@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -11,7 +12,7 @@ import java.io.IOException;
 
 /** A state machine with only the lock feature, which checks the lock invariants before each command. */
 final class LockOnlyStateMachine implements Machine {
-    private final LockFeature feature = new LockFeature();
+    private final LockFeature feature = new LockFeature(SessionKeys.NONE);
     private final LockInvariants invariants = new LockInvariants();
     private final CommandTable commands;
 

@@ -75,7 +75,7 @@ class CasCommandTest {
                 "cas /members 0 then delete | ERR wrong number of arguments for 'delete' command",
                 "cas /members 0 then set insert /members | ERR wrong number of arguments for 'set' command",
                 "cas /members 0 then ls | ERR 'ls' begins no change that CAS can make; it can create, delete, blob put,"
-                        + " queue push, queue pop, set insert, set remove, key put, key delete",
+                        + " queue push, queue pop, set insert, set remove, key put, key delete, key refresh",
             })
     void failedCasChangesNothing(String command, String error) {
         assertEquals(error, shell.ask(command));

@@ -40,6 +40,7 @@ class TreeMemoryTest {
                     path,
                     new TreeNodeContent.Blob(value, TreeNodeContent.Blob.TEXT),
                     StoredTreeItem.NO_DEADLINE,
+                    null,
                     false);
             tree.restore(draft.state(), List.of());
         }

@@ -96,7 +96,7 @@ class TreeModelTest {
             }
             return other.equals(path) ? there.equals(kind) : !other.isBelow(path) || kind.equals("blob");
         });
-        change(fits, draft -> draft.put(path, content, deadline, false));
+        change(fits, draft -> draft.put(path, content, deadline, null, false));
         if (fits) {
             model.put(path.text(), new Value(kind, number, deadline));
         }

@@ -1,6 +1,8 @@
 package dev.huck.coordination.tree.state;
 
 import dev.huck.raft.api.ReadContext;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content that is stored at a path, with its change numbers and expiry time.
@@ -9,8 +11,10 @@ import dev.huck.raft.api.ReadContext;
  * @param created the number of the change that created the item
  * @param updated the number of the last change to the item
  * @param deadline when the item expires, in replicated time, as nanoseconds since the epoch; {@link #NO_DEADLINE} for never
+ * @param session the session with which the item is deleted; null for none. An item with a session has no deadline
  */
-public record StoredTreeItem(TreeNodeContent content, long created, long updated, long deadline) {
+public record StoredTreeItem(
+        TreeNodeContent content, long created, long updated, long deadline, @Nullable UUID session) {
     public static final long NO_DEADLINE = Long.MAX_VALUE;
     public static final long SECOND = 1_000_000_000;
     /** The time to live that is reported for an item without an expiry. */
@@ -27,6 +31,6 @@ public record StoredTreeItem(TreeNodeContent content, long created, long updated
 
     StoredTreeItem withoutElements() {
         TreeNodeContent outline = content.withoutElements();
-        return outline == content ? this : new StoredTreeItem(outline, created, updated, deadline);
+        return outline == content ? this : new StoredTreeItem(outline, created, updated, deadline, session);
     }
 }

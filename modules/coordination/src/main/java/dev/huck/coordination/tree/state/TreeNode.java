@@ -1,6 +1,8 @@
 package dev.huck.coordination.tree.state;
 
 import dev.huck.raft.api.ReadContext;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -60,6 +62,16 @@ public record TreeNode(
 
     TreeNode with(@Nullable StoredTreeItem changed) {
         return new TreeNode(version + 1, initialChildVersion, changed, children);
+    }
+
+    /** Returns a copy in which the item of an existing descendant is replaced, and no version has changed. */
+    TreeNode withSameVersions(List<String> names, StoredTreeItem changed) {
+        if (names.isEmpty()) {
+            return new TreeNode(version, initialChildVersion, changed, children);
+        }
+        TreeNode child = Objects.requireNonNull(children.get(names.get(0)))
+                .withSameVersions(names.subList(1, names.size()), changed);
+        return new TreeNode(version, initialChildVersion, item, children.plus(names.get(0), child));
     }
 
     /** Returns a copy in which one child is replaced, or removed if {@code after} is null. */

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -19,16 +20,24 @@ import org.pcollections.TreePVector;
  * new format number.
  */
 public final class TreeSnapshotCodec {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
+
+    /** Written while no item has a session, so that nodes of command version 1 can read the snapshot. */
+    private static final int FORMAT_WITHOUT_SESSIONS = 1;
     private static final int NOTHING = 0;
     private static final int BLOB = 1;
     private static final int SET = 2;
     private static final int QUEUE = 3;
 
+    /** Set in the kind of an item that has a session. The session's id follows the deadline. */
+    private static final int HAS_SESSION = 0x80;
+
     private TreeSnapshotCodec() {}
 
     public static void write(TreeState state, List<TreeChangeEvent> events, DataOutput out) throws IOException {
-        out.writeInt(FORMAT);
+        boolean hasSessions = !state.sessionKeys().bySession().isEmpty()
+                || events.stream().anyMatch(event -> hasSession(event.before()) || hasSession(event.after()));
+        out.writeInt(hasSessions ? FORMAT : FORMAT_WITHOUT_SESSIONS);
         out.writeLong(state.newest());
         write(state.root(), out);
         out.writeInt(events.size());
@@ -41,6 +50,10 @@ public final class TreeSnapshotCodec {
             out.writeBoolean(event.conditional());
             out.writeLong(event.last());
         }
+    }
+
+    private static boolean hasSession(@Nullable StoredTreeItem item) {
+        return item != null && item.session() != null;
     }
 
     private static void write(TreeNode node, DataOutput out) throws IOException {
@@ -60,13 +73,18 @@ public final class TreeSnapshotCodec {
             return;
         }
         TreeNodeContent content = item.content();
-        out.writeByte(
-                content instanceof TreeNodeContent.Blob
-                        ? BLOB
-                        : content instanceof TreeNodeContent.ValueSet ? SET : QUEUE);
+        int kind = content instanceof TreeNodeContent.Blob
+                ? BLOB
+                : content instanceof TreeNodeContent.ValueSet ? SET : QUEUE;
+        UUID session = item.session();
+        out.writeByte(session == null ? kind : kind | HAS_SESSION);
         out.writeLong(item.created());
         out.writeLong(item.updated());
         out.writeLong(item.deadline());
+        if (session != null) {
+            out.writeLong(session.getMostSignificantBits());
+            out.writeLong(session.getLeastSignificantBits());
+        }
         if (content instanceof TreeNodeContent.Blob blob) {
             out.writeUTF(blob.type());
             write(blob.bytes(), out);
@@ -92,7 +110,7 @@ public final class TreeSnapshotCodec {
     /** Reads the tree's section of a snapshot into an empty tree. */
     public static void read(DataInput in, TreeStore tree) throws IOException {
         int format = in.readInt();
-        if (format != FORMAT) {
+        if (format != FORMAT && format != FORMAT_WITHOUT_SESSIONS) {
             throw new IOException(
                     "the snapshot has a tree of format " + format + "; this version of the coordinator reads " + FORMAT
                             + ": install the one that wrote it, or a newer one");
@@ -114,14 +132,15 @@ public final class TreeSnapshotCodec {
         if (!events.isEmpty() && events.get(events.size() - 1).id() != newest) {
             throw new IOException("the snapshot's last change is not " + newest);
         }
-        tree.restore(new TreeState(root, newest, reader.items, reader.deadlines), events);
+        tree.restore(new TreeState(root, newest, reader.items, reader.deadlines, reader.sessionKeys), events);
     }
 
-    /** Reads nodes, and recomputes the item count and the set of deadlines, which the snapshot does not store. */
+    /** Reads nodes, and recomputes the item count and the indexes, which the snapshot does not store. */
     private static final class NodeReader {
         private final DataInput in;
         private long items;
         private TreePSet<Deadline> deadlines = TreeState.EMPTY.deadlines();
+        private SessionKeyIndex sessionKeys = SessionKeyIndex.EMPTY;
 
         NodeReader(DataInput in) {
             this.in = in;
@@ -133,6 +152,7 @@ public final class TreeSnapshotCodec {
             StoredTreeItem item = item();
             if (item != null) {
                 items++;
+                sessionKeys = sessionKeys.move(path, null, item.session());
                 if (item.deadline() != StoredTreeItem.NO_DEADLINE) {
                     deadlines = deadlines.plus(new Deadline(item.deadline(), path));
                 }
@@ -158,8 +178,9 @@ public final class TreeSnapshotCodec {
             long created = in.readLong();
             long updated = in.readLong();
             long deadline = in.readLong();
+            UUID session = (kind & HAS_SESSION) == 0 ? null : new UUID(in.readLong(), in.readLong());
             TreeNodeContent content =
-                    switch (kind) {
+                    switch (kind & ~HAS_SESSION) {
                         case BLOB -> {
                             String type = in.readUTF().intern();
                             yield new TreeNodeContent.Blob(value(), type);
@@ -175,7 +196,7 @@ public final class TreeSnapshotCodec {
                         }
                         default -> throw new IOException("a node of kind " + kind + " in the snapshot");
                     };
-            return new StoredTreeItem(content, created, updated, deadline);
+            return new StoredTreeItem(content, created, updated, deadline, session);
         }
 
         private List<byte[]> values() throws IOException {

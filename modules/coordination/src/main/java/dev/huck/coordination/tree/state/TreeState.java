@@ -10,8 +10,10 @@ import org.pcollections.TreePSet;
  * @param newest the id of the last change
  * @param items the number of nodes that have an item
  * @param deadlines the expiry times of all items that have one, earliest first
+ * @param sessionKeys the items that belong to sessions
  */
-public record TreeState(TreeNode root, long newest, long items, TreePSet<Deadline> deadlines) {
+public record TreeState(
+        TreeNode root, long newest, long items, TreePSet<Deadline> deadlines, SessionKeyIndex sessionKeys) {
 
     /**
      * The expiry time of one item.
@@ -24,7 +26,8 @@ public record TreeState(TreeNode root, long newest, long items, TreePSet<Deadlin
     private static final Comparator<Deadline> ORDER =
             Comparator.comparingLong(Deadline::nanos).thenComparing(Deadline::path);
 
-    static final TreeState EMPTY = new TreeState(TreeNode.EMPTY_ROOT, 0, 0, TreePSet.empty(ORDER));
+    static final TreeState EMPTY =
+            new TreeState(TreeNode.EMPTY_ROOT, 0, 0, TreePSet.empty(ORDER), SessionKeyIndex.EMPTY);
 
     public long nextDeadline() {
         return deadlines.isEmpty()

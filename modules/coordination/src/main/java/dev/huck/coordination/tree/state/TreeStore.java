@@ -1,13 +1,16 @@
 package dev.huck.coordination.tree.state;
 
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import java.util.UUID;
 
 /** Holds the current version of the tree and the history of its recent changes. */
-public final class TreeStore {
+public final class TreeStore implements SessionKeys {
     /** The pub/sub channel on which the newest change number is published after each change. */
     public static final String CHANNEL = "coordination:changes";
 
@@ -16,7 +19,9 @@ public final class TreeStore {
     private static final int MAX_EXPIRED_PER_BATCH = 10_000;
 
     private TreeChangeHistory history = new TreeChangeHistory();
-    private TreeState state = TreeState.EMPTY;
+
+    /** Volatile, because permission checks read the keys of a session on the threads of connections. */
+    private volatile TreeState state = TreeState.EMPTY;
 
     /** The body of a write command: changes the tree through a transaction, and writes the reply. */
     @FunctionalInterface
@@ -47,12 +52,24 @@ public final class TreeStore {
         commit(transaction, context);
     }
 
+    @Override
+    public Collection<String> paths(UUID session) {
+        return state.sessionKeys().paths(session);
+    }
+
+    @Override
+    public void deleteAll(UUID session, WriteContext context) {
+        TreeTransaction transaction = new TreeTransaction(state, context);
+        transaction.removeAll(session);
+        commit(transaction, context);
+    }
+
     private void commit(TreeTransaction transaction, WriteContext context) {
         List<TreeChangeEvent> events = transaction.events();
+        state = transaction.state();
         if (events.isEmpty()) {
             return;
         }
-        state = transaction.state();
         long newest = state.newest();
         history.add(events.stream().map(event -> event.endingWith(newest)).toList());
         context.publish(CHANNEL_BYTES, Long.toString(newest).getBytes(StandardCharsets.UTF_8));
@@ -65,7 +82,8 @@ public final class TreeStore {
      * @param micros the time in microseconds since the epoch, which exceeds any count of changes
      */
     public void afterBackup(long micros) {
-        state = new TreeState(state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines());
+        state = new TreeState(
+                state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines(), state.sessionKeys());
         history = new TreeChangeHistory();
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.coordination.tree.state;
 
+import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.coordination.tree.state.TreeState.Deadline;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
@@ -7,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
@@ -27,6 +30,7 @@ public final class TreeTransaction {
     private long newest;
     private long items;
     private TreePSet<Deadline> deadlines;
+    private SessionKeyIndex sessionKeys;
 
     public TreeTransaction(TreeState state, ReadContext context) {
         this.context = context;
@@ -34,10 +38,11 @@ public final class TreeTransaction {
         this.newest = state.newest();
         this.items = state.items();
         this.deadlines = state.deadlines();
+        this.sessionKeys = state.sessionKeys();
     }
 
     public TreeState state() {
-        return new TreeState(root, newest, items, deadlines);
+        return new TreeState(root, newest, items, deadlines, sessionKeys);
     }
 
     /** Returns the change events of this transaction so far, in order. */
@@ -70,18 +75,30 @@ public final class TreeTransaction {
         return TreeNodeContent.require(type, item(path), path);
     }
 
-    /** Replaces the content of an existing item, and keeps its time to live. */
+    /** Replaces the content of an existing item, and keeps its time to live or session. */
     public void change(TreePath path, TreeNodeContent content) {
-        put(path, content, Objects.requireNonNull(item(path)).deadline(), false);
+        StoredTreeItem item = Objects.requireNonNull(item(path));
+        put(path, content, item.deadline(), item.session(), false);
+    }
+
+    /** Moves the deadline of an existing item that has one, without a change event and without new versions. */
+    public void refresh(TreePath path, long deadline) {
+        StoredTreeItem item = Objects.requireNonNull(item(path));
+        root = root.withSameVersions(
+                path.names(), new StoredTreeItem(item.content(), item.created(), item.updated(), deadline, null));
+        deadlines =
+                deadlines.minus(new Deadline(item.deadline(), path.text())).plus(new Deadline(deadline, path.text()));
     }
 
     /**
      * Stores content at a path, and creates missing parent directories.
      *
      * @param deadline the expiry time, in the form of {@link StoredTreeItem#deadline}
+     * @param session the open session to which the item belongs from now on; null for none
      * @param conditional whether the write had a condition; recorded in the change event
      */
-    public StoredTreeItem put(TreePath path, TreeNodeContent content, long deadline, boolean conditional) {
+    public StoredTreeItem put(
+            TreePath path, TreeNodeContent content, long deadline, @Nullable UUID session, boolean conditional) {
         if (path.isRoot()) {
             throw new CommandException("ERR the root is a directory, and can't have a value");
         }
@@ -96,10 +113,29 @@ public final class TreeTransaction {
         if (before != null && !before.content().kind().equals(content.kind())) {
             throw TreeNodeContent.wrongKind(path, before.content().kind(), content.kind());
         }
-        StoredTreeItem after =
-                new StoredTreeItem(content, before == null ? newest + 1 : before.created(), newest + 1, deadline);
+        if (session != null) {
+            requireCapacity(session, path);
+        }
+        StoredTreeItem after = new StoredTreeItem(
+                content, before == null ? newest + 1 : before.created(), newest + 1, deadline, session);
         replace(path, before, after, conditional);
         return after;
+    }
+
+    private void requireCapacity(UUID session, TreePath path) {
+        Set<String> paths = sessionKeys.paths(session);
+        if (paths.size() >= SessionKeys.MAX_KEYS && !paths.contains(path.text())) {
+            throw new CommandException("TOOLARGE a session may have up to " + SessionKeys.MAX_KEYS
+                    + " keys: delete some, or open another session");
+        }
+    }
+
+    /** Removes the items of a session. Their descendants stay, unless they belong to the session too. */
+    void removeAll(UUID session) {
+        for (String text : sessionKeys.paths(session)) {
+            TreePath path = TreePath.of(text);
+            replace(path, Objects.requireNonNull(root.find(path)).item(), null, false);
+        }
     }
 
     /** Deletes an existing node and all its descendants. */
@@ -190,6 +226,8 @@ public final class TreeTransaction {
         if (after != null && after.deadline() != StoredTreeItem.NO_DEADLINE) {
             deadlines = deadlines.plus(new Deadline(after.deadline(), path));
         }
+        sessionKeys = sessionKeys.move(
+                path, before == null ? null : before.session(), after == null ? null : after.session());
         items += (after == null ? 0 : 1) - (before == null ? 0 : 1);
         StoredTreeItem shown = after == null ? Objects.requireNonNull(before) : after;
         newest++;

@@ -1,0 +1,38 @@
+package dev.huck.coordination.feature;
+
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.VersionRange;
+
+/**
+ * The command versions of the coordinator, for rolling upgrades. A write that older nodes lack is refused before it is
+ * proposed, so the log never has a command that nodes would answer differently.
+ */
+public final class CommandVersions {
+    /** The version that adds keys that belong to a session, and {@code KEY REFRESH}. */
+    public static final int SESSION_KEYS = 2;
+
+    /** The versions that this build supports. */
+    public static final VersionRange SUPPORTED = new VersionRange(1, SESSION_KEYS);
+
+    private CommandVersions() {}
+
+    /**
+     * Refuses a command unless the cluster is known to use a version.
+     *
+     * @param caller the client that sent the command
+     * @param version the first version that has the command and its options
+     * @throws CommandException if the cluster may use an earlier version
+     */
+    public static void require(Caller caller, int version) {
+        int inUse = caller.version();
+        if (inUse == 0) {
+            throw new CommandException(
+                    "BUSY nothing was done: this node does not know the version of its cluster yet. Try again");
+        }
+        if (inUse < version) {
+            throw new CommandException("ERR not done: some nodes of this cluster are older and lack this command, or an"
+                    + " option of it; update them, then try again");
+        }
+    }
+}
