@@ -10,6 +10,7 @@ import dev.huck.coordination.tree.state.TreeState;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
