@@ -73,7 +73,7 @@ public abstract class AbstractNode implements Node, Gateway {
     protected abstract ClusterAdmin cluster();
 
     private ClusterAdmin currentCluster() {
-        NodeStatus starting = clients().runner().startupStatus();
+        NodeStatus starting = clients().startupStatus();
         return starting == null ? cluster() : new StartingClusterAdmin(starting, host());
     }
 

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
@@ -68,13 +69,25 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @param gateway the node; it must not use its engine while it {@linkplain #isStarting is starting}
      */
     public void acceptClientsWhileLoading(Gateway gateway, String nodeId, long storeId) {
-        NodeStatus status = NodeStatusReports.startupStatus(nodeId, storeId);
+        NodeStatus status = NodeStatusReports.startupStatus(nodeId, storeId, Role.FOLLOWER);
         boot = runner -> runner.boot(status, () -> host.transport().start(gateway));
     }
 
     /** Whether the transport has been started, but {@link #start} has not been called yet. Thread-safe. */
     public boolean isStarting() {
         return runner().isStarting();
+    }
+
+    /**
+     * Returns the status of a node that {@linkplain #isStarting is starting}; otherwise null. After a failed start, the
+     * role tells the node's services to stop. Thread-safe.
+     */
+    @Nullable
+    NodeStatus startupStatus() {
+        NodeStatus status = runner().startupStatus();
+        return status != null && machines.isClosed()
+                ? NodeStatusReports.startupStatus(status.id(), status.storeId(), Role.SHUTDOWN)
+                : status;
     }
 
     /** Starts serving all commands, once the engine exists. */

@@ -29,9 +29,9 @@ public final class NodeStatusReports {
     private NodeStatusReports() {}
 
     /** Returns the status of a node that has not read its log yet, and so knows no term, index or member. */
-    public static NodeStatus startupStatus(String nodeId, long storeId) {
+    public static NodeStatus startupStatus(String nodeId, long storeId, Role role) {
         ConfigurationInfo none = Configuration.EMPTY.describe(0);
-        return new NodeStatus(nodeId, storeId, 0, Role.FOLLOWER, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
+        return new NodeStatus(nodeId, storeId, 0, role, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
     }
 
     public static NodeStatus status(

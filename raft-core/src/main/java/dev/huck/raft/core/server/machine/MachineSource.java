@@ -18,6 +18,8 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
     /** The only instance if the state is on disk; otherwise the first instance, until it is taken. */
     private @Nullable Machine first;
 
+    private volatile boolean isClosed;
+
     private MachineSource(Supplier<? extends Machine> supplier, @Nullable Machine first, @Nullable DiskStateKeeper disk) {
         this.supplier = supplier;
         this.first = first;
@@ -64,8 +66,14 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
         return disk;
     }
 
+    /** Whether this source was closed, which a node does when its start fails. Thread-safe. */
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     @Override
     public void close() {
+        isClosed = true;
         if (disk != null) {
             disk.close();
         }
