@@ -57,7 +57,11 @@ final class HttpReadParameters {
      * @throws IllegalArgumentException if the value is no boolean, with a message for the client
      */
     boolean isTrue(String name) {
-        return switch (values.getOrDefault(name, "false").toLowerCase(Locale.ROOT)) {
+        return isTrue(name, values.getOrDefault(name, "false"));
+    }
+
+    static boolean isTrue(String name, String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
             case "true", "1" -> true;
             case "false", "0" -> false;
             default -> throw new IllegalArgumentException("use " + name + "=true or " + name + "=false");

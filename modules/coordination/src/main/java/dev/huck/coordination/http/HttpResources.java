@@ -26,6 +26,7 @@ public final class HttpResources implements ResourceProvider {
                 "/api/keys/*",
                         new KeysHttpResource(new ChangeStreamResource(new TreeChangeBroadcaster(node, scheduler))),
                 "/api/locks/*", new LocksHttpResource(scheduler),
+                "/api/sessions/*", new SessionsHttpResource(),
                 "/api/info", new ClusterInfoHttpResource(),
                 "/api/openapi.json", openApi,
                 "/api/swagger.json", openApi,

@@ -30,10 +30,16 @@ final class HttpWriteParameters {
      * @throws IllegalArgumentException if a parameter is unknown or repeated, with a message for the client
      */
     HttpWriteParameters(Request request, Map<String, List<String>> fields) {
-        known = request.method().equals("DELETE") ? DELETE_PARAMETERS : PUT_PARAMETERS;
+        this(request, fields, request.method().equals("DELETE") ? DELETE_PARAMETERS : PUT_PARAMETERS);
+    }
+
+    /** Collects the parameters of a request to a resource that understands other names. */
+    HttpWriteParameters(Request request, Map<String, List<String>> fields, List<String> known) {
+        this.known = known;
         request.query().forEach(this::addAll);
         fields.forEach(this::addAll);
-        for (String name : known) {
+        // Headers with other names, such as Session, may be meant for a proxy.
+        for (String name : known.stream().filter(PUT_PARAMETERS::contains).toList()) {
             // Header values arrive decoded as ISO-8859-1, one character for each byte.
             request.header(name)
                     .or(() -> request.header(name.replace("prev", "prev-")))
@@ -88,6 +94,15 @@ final class HttpWriteParameters {
 
     Optional<byte[]> bytes(String name) {
         return Optional.ofNullable(values.get(name));
+    }
+
+    /**
+     * Returns a boolean parameter; false if it is absent.
+     *
+     * @throws IllegalArgumentException if the value is no boolean, with a message for the client
+     */
+    boolean isTrue(String name) {
+        return HttpReadParameters.isTrue(name, text(name).orElse("false"));
     }
 
     Optional<String> text(String name) {

@@ -22,7 +22,7 @@ final class JsonCodec {
     /** JSON text that is embedded in another document unchanged. */
     record RawJson(String text) {}
 
-    /** Serializes maps, strings, numbers, booleans, nulls and {@link RawJson} values as JSON on one line. */
+    /** Serializes maps, lists, strings, numbers, booleans, nulls and {@link RawJson} values as JSON on one line. */
     static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(text)) {
@@ -41,6 +41,12 @@ final class JsonCodec {
                 write(out, each.getValue());
             }
             out.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            out.writeStartArray();
+            for (Object each : list) {
+                write(out, each);
+            }
+            out.writeEndArray();
         } else if (value instanceof RawJson json) {
             out.writeRawValue(json.text());
         } else if (value instanceof Number number) {

@@ -26,6 +26,9 @@ final class KeysHttpResource implements Resource {
     /** A value may have 1 MiB, and form encoding may need three bytes for each byte of it. */
     private static final int MAX_BODY_BYTES = (3 << 20) + 64;
 
+    private static final List<String> PUT_PARAMETERS =
+            List.of("value", "ttl", "session", "refresh", "prevExist", "prevIndex", "prevValue");
+
     private static final String JSON = "application/json";
 
     /** Keeps a stored HTML page from running scripts with the origin of this server. */
@@ -173,6 +176,9 @@ final class KeysHttpResource implements Resource {
             all.put("updated-index", Long.toString(node.number("updated")));
             all.put("etag", etag(node));
         }
+        if (node.has("session")) {
+            all.put("session", node.text("session"));
+        }
         if (node.has("ttl")) {
             all.put("ttl", Long.toString(node.number("ttl")));
         }
@@ -180,8 +186,11 @@ final class KeysHttpResource implements Resource {
     }
 
     private static CompletionStage<Response> put(Request request) {
-        HttpWriteParameters given = new HttpWriteParameters(request, request.form());
+        HttpWriteParameters given = new HttpWriteParameters(request, request.form(), PUT_PARAMETERS);
         HttpWritePrecondition condition = HttpWritePrecondition.of(request, given);
+        if (given.isTrue("refresh")) {
+            return refresh(request, given, condition);
+        }
         List<Object> arguments = new ArrayList<>(List.of("put", path(request)));
         Optional<byte[]> value = given.bytes("value");
         boolean isBodyTheValue = request.body().length > 0 && !HttpWriteParameters.isForm(request);
@@ -195,6 +204,7 @@ final class KeysHttpResource implements Resource {
             arguments.addAll(List.of("type", request.header("content-type").orElse("application/octet-stream")));
         }
         given.text("ttl").ifPresent(seconds -> arguments.addAll(List.of("ttl", seconds)));
+        given.text("session").ifPresent(id -> arguments.addAll(List.of("session", id)));
         return condition.write(request.client(), arguments).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
                 return CommandErrorHttpMapper.of(answer, condition.status())
@@ -202,6 +212,27 @@ final class KeysHttpResource implements Resource {
             }
             ReplyFields node = ReplyFields.of(answer.result());
             return Response.of(node.has("previous") ? 200 : 201, JSON, JsonCodec.text(TansuJsonDocuments.ofPut(node)))
+                    .with(headers(request, node));
+        });
+    }
+
+    private static CompletionStage<Response> refresh(
+            Request request, HttpWriteParameters given, HttpWritePrecondition condition) {
+        Optional<String> ttl = given.text("ttl");
+        boolean hasValue =
+                given.bytes("value").isPresent() || (request.body().length > 0 && !HttpWriteParameters.isForm(request));
+        if (ttl.isEmpty() || hasValue || given.bytes("session").isPresent()) {
+            return CommandErrorHttpMapper.badRequest(
+                    "refresh needs a ttl, and takes no value or session; nothing was changed");
+        }
+        List<Object> arguments = List.of("refresh", path(request), "ttl", ttl.get());
+        return condition.write(request.client(), arguments).thenApply(answer -> {
+            if (answer.result() instanceof Result.Error) {
+                return CommandErrorHttpMapper.of(answer, condition.status())
+                        .with(NodeStatusHeaders.headers(request.node()));
+            }
+            ReplyFields node = ReplyFields.of(answer.result());
+            return Response.of(200, JSON, JsonCodec.text(TansuJsonDocuments.ofPut(node)))
                     .with(headers(request, node));
         });
     }

@@ -54,6 +54,13 @@ record ReplyFields(Map<String, Result> values) {
         return has(name) ? of(require(name)) : null;
     }
 
+    /** Returns a field that is an array of strings; empty if the field is absent. */
+    List<String> texts(String name) {
+        return values.get(name) instanceof Result.Array array
+                ? array.elements().stream().map(Result::asString).toList()
+                : List.of();
+    }
+
     /** Returns a field that is an array of maps; empty if the field is absent. */
     List<ReplyFields> maps(String name) {
         List<ReplyFields> maps = new ArrayList<>();

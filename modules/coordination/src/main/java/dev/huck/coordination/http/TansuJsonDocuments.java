@@ -105,6 +105,9 @@ final class TansuJsonDocuments {
             all.put("kind", node.text("kind"));
         }
         all.put("parent", node.text("parent"));
+        if (node.has("session")) {
+            all.put("session", node.text("session"));
+        }
         putNumber(all, "ttl", node);
         putNumber(all, "updated", node);
         return all;

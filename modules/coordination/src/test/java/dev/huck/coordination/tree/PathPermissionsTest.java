@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PathPermissionsTest {
     private static final String OWN_SESSION = "00000000-0000-0000-0000-000000000001";
     private static final String OTHER_SESSION = "00000000-0000-0000-0000-000000000002";
+    private static final String SESSION_WITH_OTHER_KEY = "00000000-0000-0000-0000-000000000003";
 
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
@@ -40,6 +41,10 @@ class PathPermissionsTest {
             NODE.send("LOCK", "ACQUIRE", "/app/shared", "SHARED", "SESSION", session)
                     .orThrow();
         }
+        NODE.send("KEY", "PUT", "/app/own", "1", "SESSION", OWN_SESSION).orThrow();
+        NODE.send("SESSION", "OPEN", "TTL", 3600, "ID", SESSION_WITH_OTHER_KEY).orThrow();
+        NODE.send("KEY", "PUT", "/other/own", "1", "SESSION", SESSION_WITH_OTHER_KEY)
+                .orThrow();
         NODE.send("ELECTION", "CAMPAIGN", "/other/leader", "me", "SESSION", OTHER_SESSION)
                 .orThrow();
     }
@@ -67,6 +72,11 @@ class PathPermissionsTest {
         "SESSION LIST, NOPERM",
         "SESSION GET " + OTHER_SESSION + ", NOPERM",
         "SESSION CLOSE " + OTHER_SESSION + ", NOPERM",
+        "SESSION GET " + SESSION_WITH_OTHER_KEY + ", NOPERM",
+        "SESSION CLOSE " + SESSION_WITH_OTHER_KEY + ", NOPERM",
+        "BLOB PUT /other 1 SESSION " + OWN_SESSION + ", NOPERM",
+        "KEY REFRESH /other TTL 5, NOPERM",
+        "CAS THEN KEY REFRESH /other TTL 5, NOPERM",
         "SESSION GET " + OWN_SESSION + ", [session",
         "SESSION CLOSE " + OWN_SESSION + ", 1",
     })
