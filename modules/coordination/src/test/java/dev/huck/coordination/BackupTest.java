@@ -63,6 +63,8 @@ class BackupTest {
                     "the lock is free in the restored cluster");
             String changes = CoordinatorShell.text(ask(client, "CHANGES", before.change));
             assertTrue(changes.startsWith("GONE "), changes);
+            String ofKey = CoordinatorShell.text(ask(client, "CHANGES", before.change, "PATH", "/state"));
+            assertTrue(ofKey.startsWith("GONE "), ofKey);
             IssuedNumbers after = IssuedNumbers.by(client);
             assertTrue(after.token > before.token && after.change > before.change, before + " and then " + after);
             return after;

@@ -9,7 +9,7 @@ import dev.huck.raft.api.VersionRange;
  * proposed, so the log never has a command that nodes would answer differently.
  */
 public final class CommandVersions {
-    /** The version that adds keys that belong to a session, and {@code KEY REFRESH}. */
+    /** The version that adds the keys of sessions, {@code KEY REFRESH}, and format 2 of the tree's snapshot. */
     public static final int SESSION_KEYS = 2;
 
     /** The versions that this build supports. */

@@ -51,7 +51,8 @@ final class ChangeStreamResource {
     }
 
     private CompletionStage<Response> after(Request request, boolean withChildren, long last) {
-        return changes.find(last).thenApply(window -> {
+        String key = KeysHttpResource.path(request);
+        return changes.find(last, key, withChildren).thenApply(window -> {
             if (window == null) {
                 return unavailable(request);
             }

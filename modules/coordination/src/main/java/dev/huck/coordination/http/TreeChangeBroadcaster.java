@@ -110,8 +110,8 @@ final class TreeChangeBroadcaster implements MessageListener {
      * Looks up the position of a reconnecting subscriber with a linearizable read, because another node may have sent
      * it changes that this node has not applied yet.
      */
-    CompletionStage<@Nullable TreeChangesReply> find(long from) {
-        return ask(ReadOptions.at(Consistency.HIGH), after(from, 1, "/", true));
+    CompletionStage<@Nullable TreeChangesReply> find(long from, String key, boolean isSubtree) {
+        return ask(ReadOptions.at(Consistency.HIGH), after(from, 1, key, isSubtree));
     }
 
     private CompletionStage<@Nullable TreeChangesReply> ask(ReadOptions options, Command command) {
@@ -193,11 +193,9 @@ final class TreeChangeBroadcaster implements MessageListener {
                 return; // the next tick retries the read
             }
             if (window.isGone()) {
-                // This node has installed a snapshot whose change history starts after the shared position.
-                List.copyOf(upToDate).forEach(subscriber -> {
-                    leave(subscriber);
-                    subscriber.closeAsGone(position);
-                });
+                // A large change or a snapshot has moved the history past the shared position. Each subscriber finds
+                // out for itself whether it has missed a change.
+                List.copyOf(upToDate).forEach(subscriber -> continueAlone(subscriber, position));
                 return;
             }
             LastTreeChangePerCommand lasts = new LastTreeChangePerCommand(window);
@@ -244,12 +242,17 @@ final class TreeChangeBroadcaster implements MessageListener {
             if (subscriber.isWritable() && last != LastTreeChangePerCommand.UNKNOWN) {
                 subscriber.write(id, texts.computeIfAbsent(last, each -> encoded(event, each)));
             } else {
-                leave(subscriber);
-                subscriber.advanceTo(id - 1);
-                lagging.add(subscriber);
-                catchUp(subscriber);
+                continueAlone(subscriber, id - 1);
             }
         }
+    }
+
+    /** Turns an up-to-date subscriber, which has received the changes up to {@code sent}, into a lagging one. */
+    private void continueAlone(TreeChangeSubscriber subscriber, long sent) {
+        leave(subscriber);
+        subscriber.advanceTo(sent);
+        lagging.add(subscriber);
+        catchUp(subscriber);
     }
 
     static String parent(String path) {

@@ -2,6 +2,7 @@ package dev.huck.coordination.tree;
 
 import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.Locale;
@@ -64,6 +65,11 @@ final class TreeChangeFilter {
 
     private static long number(Command command, int argument) {
         return TreeLimits.number("the number of a change", 0, Long.MAX_VALUE, command, argument);
+    }
+
+    /** Whether the history has every selected change, although changes of other paths may have left it. */
+    boolean isCoveredBy(TreeStore tree) {
+        return path == null ? tree.keepsChanges(after, TreePath.ROOT, true) : tree.keepsChanges(after, path, isSubtree);
     }
 
     boolean matches(TreeChangeEvent event) {

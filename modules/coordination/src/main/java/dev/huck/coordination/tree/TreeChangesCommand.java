@@ -65,7 +65,7 @@ final class TreeChangesCommand {
         long newest = tree.state().newest();
         TreeChangeHistory window = tree.history();
         long oldest = newest - window.size() + 1;
-        if (after + 1 < oldest) {
+        if (!filter.isCoveredBy(tree)) {
             throw new CommandException("GONE the changes after " + after + " are no longer kept; the oldest is "
                     + oldest + ". Read the nodes, then the changes after their index");
         }

@@ -3,7 +3,6 @@ package dev.huck.coordination.tree;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.feature.SessionKeys;
-import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeSnapshotCodec;
 import dev.huck.coordination.tree.state.TreeState;
 import dev.huck.coordination.tree.state.TreeStore;
@@ -123,12 +122,9 @@ public final class TreeFeature implements CoordinatorFeature {
         }
     }
 
-    /** Captures a reference to the immutable tree, and a copy of the change history. */
     @Override
     public Snapshot snapshot() {
-        TreeState state = tree.state();
-        List<TreeChangeEvent> events = List.copyOf(tree.history().events());
-        return out -> TreeSnapshotCodec.write(state, events, out);
+        return TreeSnapshotCodec.capture(tree);
     }
 
     @Override

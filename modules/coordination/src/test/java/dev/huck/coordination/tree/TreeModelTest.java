@@ -182,7 +182,7 @@ class TreeModelTest {
 
     private static byte[] write(TreeStore tree) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        TreeSnapshotCodec.write(tree.state(), tree.history().events(), new DataOutputStream(bytes));
+        TreeSnapshotCodec.capture(tree).writeTo(new DataOutputStream(bytes));
         return bytes.toByteArray();
     }
 }

@@ -11,21 +11,24 @@ public final class TreeChangeHistory {
     static final int MAX_EVENTS = 100_000;
     static final long MAX_BYTES = 32 << 20;
 
-    private final int maxEvents;
-    private final long maxBytes;
+    private final EvictedChangeIndex evicted;
     /** The first {@link #evictedCount} events are already evicted; they are removed from the list in bulk. */
     private List<TreeChangeEvent> events = new ArrayList<>();
 
     private int evictedCount;
     private long bytes;
 
-    TreeChangeHistory() {
-        this(MAX_EVENTS, MAX_BYTES);
+    /** Creates a history that knows nothing about the changes up to the given number. */
+    TreeChangeHistory(long start) {
+        this(new EvictedChangeIndex(start, EvictedChangeIndex.MAX_PATHS));
     }
 
-    TreeChangeHistory(int maxEvents, long maxBytes) {
-        this.maxEvents = maxEvents;
-        this.maxBytes = maxBytes;
+    TreeChangeHistory(EvictedChangeIndex evicted) {
+        this.evicted = evicted;
+    }
+
+    EvictedChangeIndex evicted() {
+        return evicted;
     }
 
     /**
@@ -36,8 +39,10 @@ public final class TreeChangeHistory {
         for (TreeChangeEvent event : commandEvents) {
             bytes += event.bytes();
         }
-        while (size() > commandEvents.size() && (size() > maxEvents || bytes > maxBytes)) {
-            bytes -= events.get(evictedCount++).bytes();
+        while (size() > commandEvents.size() && (size() > MAX_EVENTS || bytes > MAX_BYTES)) {
+            TreeChangeEvent oldest = events.get(evictedCount++);
+            bytes -= oldest.bytes();
+            evicted.add(TreePath.of(oldest.path()), oldest.id());
         }
         if (evictedCount > events.size() / 2) {
             events = new ArrayList<>(events());
@@ -54,16 +59,12 @@ public final class TreeChangeHistory {
         return events.subList(evictedCount, events.size());
     }
 
-    /**
-     * Returns the events after the given change.
-     *
-     * @param id a change number, at least that of the change just before the oldest retained event
-     */
+    /** Returns the retained events after the given change. */
     public List<TreeChangeEvent> after(long id) {
         if (size() == 0) {
             return List.of();
         }
-        long known = id - events.get(evictedCount).id() + 1;
+        long known = Math.max(0, id - events.get(evictedCount).id() + 1);
         return events().subList((int) Math.min(known, size()), size());
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.coordination.tree.state;
 
 import dev.huck.coordination.tree.state.TreeState.Deadline;
+import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -22,8 +23,9 @@ import org.pcollections.TreePVector;
 public final class TreeSnapshotCodec {
     private static final int FORMAT = 2;
 
-    /** Written while no item has a session, so that nodes of command version 1 can read the snapshot. */
-    private static final int FORMAT_WITHOUT_SESSIONS = 1;
+    /** Has neither sessions nor evicted changes. Written while the cluster may have nodes of command version 1. */
+    private static final int FIRST_FORMAT = 1;
+
     private static final int NOTHING = 0;
     private static final int BLOB = 1;
     private static final int SET = 2;
@@ -34,10 +36,28 @@ public final class TreeSnapshotCodec {
 
     private TreeSnapshotCodec() {}
 
-    public static void write(TreeState state, List<TreeChangeEvent> events, DataOutput out) throws IOException {
-        boolean hasSessions = !state.sessionKeys().bySession().isEmpty()
+    /** Captures a reference to the immutable tree, and a copy of the change history. */
+    public static Snapshot capture(TreeStore tree) {
+        TreeState state = tree.state();
+        List<TreeChangeEvent> events = List.copyOf(tree.history().events());
+        EvictedChangeIndex evicted = tree.history().evicted().copy();
+        boolean isIndexSaved = tree.isIndexSaved();
+        return out -> {
+            int format = isIndexSaved || hasSessions(state, events) ? FORMAT : FIRST_FORMAT;
+            out.writeInt(format);
+            write(state, events, out);
+            if (format == FORMAT) {
+                evicted.write(out);
+            }
+        };
+    }
+
+    private static boolean hasSessions(TreeState state, List<TreeChangeEvent> events) {
+        return !state.sessionKeys().bySession().isEmpty()
                 || events.stream().anyMatch(event -> hasSession(event.before()) || hasSession(event.after()));
-        out.writeInt(hasSessions ? FORMAT : FORMAT_WITHOUT_SESSIONS);
+    }
+
+    private static void write(TreeState state, List<TreeChangeEvent> events, DataOutput out) throws IOException {
         out.writeLong(state.newest());
         write(state.root(), out);
         out.writeInt(events.size());
@@ -110,7 +130,7 @@ public final class TreeSnapshotCodec {
     /** Reads the tree's section of a snapshot into an empty tree. */
     public static void read(DataInput in, TreeStore tree) throws IOException {
         int format = in.readInt();
-        if (format != FORMAT && format != FORMAT_WITHOUT_SESSIONS) {
+        if (format != FORMAT && format != FIRST_FORMAT) {
             throw new IOException(
                     "the snapshot has a tree of format " + format + "; this version of the coordinator reads " + FORMAT
                             + ": install the one that wrote it, or a newer one");
@@ -132,7 +152,12 @@ public final class TreeSnapshotCodec {
         if (!events.isEmpty() && events.get(events.size() - 1).id() != newest) {
             throw new IOException("the snapshot's last change is not " + newest);
         }
-        tree.restore(new TreeState(root, newest, reader.items, reader.deadlines, reader.sessionKeys), events);
+        TreeState state = new TreeState(root, newest, reader.items, reader.deadlines, reader.sessionKeys);
+        if (format == FIRST_FORMAT) {
+            tree.restore(state, events);
+        } else {
+            tree.restore(state, events, EvictedChangeIndex.read(in));
+        }
     }
 
     /** Reads nodes, and recomputes the item count and the indexes, which the snapshot does not store. */

@@ -1,5 +1,6 @@
 package dev.huck.coordination.tree.state;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
@@ -18,7 +19,10 @@ public final class TreeStore implements SessionKeys {
     /** Limits the items that expire in one step, because client commands wait meanwhile. */
     private static final int MAX_EXPIRED_PER_BATCH = 10_000;
 
-    private TreeChangeHistory history = new TreeChangeHistory();
+    private TreeChangeHistory history = new TreeChangeHistory(0);
+
+    /** Whether every member is known to read snapshots that contain the {@link EvictedChangeIndex}. */
+    private boolean isIndexSaved;
 
     /** Volatile, because permission checks read the keys of a session on the threads of connections. */
     private volatile TreeState state = TreeState.EMPTY;
@@ -35,6 +39,18 @@ public final class TreeStore implements SessionKeys {
 
     public TreeChangeHistory history() {
         return history;
+    }
+
+    /** Whether the history has all changes after the given one at a path, and optionally below it. */
+    public boolean keepsChanges(long after, TreePath path, boolean isSubtree) {
+        EvictedChangeIndex evicted = history.evicted();
+        if (after >= evicted.lastChange(path, isSubtree)) {
+            return true;
+        }
+        // The index is imprecise in large directories, but an existing item knows its last change.
+        TreeNode node = isSubtree ? null : state.root().find(path);
+        StoredTreeItem item = node == null ? null : node.item();
+        return item != null && after >= Math.max(item.updated(), evicted.start());
     }
 
     /** Runs a write command in a transaction. If the command fails, the tree is unchanged. */
@@ -67,6 +83,7 @@ public final class TreeStore implements SessionKeys {
     private void commit(TreeTransaction transaction, WriteContext context) {
         List<TreeChangeEvent> events = transaction.events();
         state = transaction.state();
+        isIndexSaved |= context.version() >= CommandVersions.SESSION_KEYS;
         if (events.isEmpty()) {
             return;
         }
@@ -84,11 +101,24 @@ public final class TreeStore implements SessionKeys {
     public void afterBackup(long micros) {
         state = new TreeState(
                 state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines(), state.sessionKeys());
-        history = new TreeChangeHistory();
+        history = new TreeChangeHistory(state.newest());
     }
 
+    /** Restores a snapshot that says nothing about the changes before the given events. */
     public void restore(TreeState restored, List<TreeChangeEvent> events) {
         state = restored;
+        history = new TreeChangeHistory(restored.newest() - events.size());
         history.add(events);
+    }
+
+    void restore(TreeState restored, List<TreeChangeEvent> events, EvictedChangeIndex evicted) {
+        state = restored;
+        history = new TreeChangeHistory(evicted);
+        history.add(events);
+        isIndexSaved = true;
+    }
+
+    boolean isIndexSaved() {
+        return isIndexSaved;
     }
 }
