@@ -25,14 +25,10 @@ public final class CommandVersions {
      * @throws CommandException if the cluster may use an earlier version
      */
     public static void require(Caller caller, int version) {
-        int inUse = caller.version();
-        if (inUse == 0) {
-            throw new CommandException(
-                    "BUSY nothing was done: this node does not know the version of its cluster yet. Try again");
-        }
-        if (inUse < version) {
-            throw new CommandException("ERR not done: some nodes of this cluster are older and lack this command, or an"
-                    + " option of it; update them, then try again");
+        // The error asks for a retry, because a new cluster or a starting node also reports an earlier version at first.
+        if (caller.version() < version) {
+            throw new CommandException("BUSY nothing was done: this node has just started, or some nodes are older and"
+                    + " lack this command or an option of it. Try again, and update all nodes if this error stays");
         }
     }
 }

@@ -48,7 +48,8 @@ class RegistrationOutageIT {
                 cluster.awaitLeader();
                 // This key outlives the session, unless the service has renewed the session after the outage.
                 survivor.askWithRetry("BLOB", "PUT", "/timer", "", "TTL", TTL_SECONDS + 1);
-                Await.until("the timer has expired", () -> survivor.result("KEY", "GET", "/timer") instanceof Result.Nil);
+                Await.until(
+                        "the timer has expired", () -> survivor.result("KEY", "GET", "/timer") instanceof Result.Nil);
                 assertTrue(isRegistered(survivor));
                 assertFalse(events(survivor).contains("event delete"), events(survivor));
             } finally {

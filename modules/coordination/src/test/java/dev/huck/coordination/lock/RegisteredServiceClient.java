@@ -26,6 +26,7 @@ final class RegisteredServiceClient implements StormProgram {
     private Phase phase = Phase.OPENING;
     private String session;
     private long answeredAt;
+    private long killedAt = -1;
 
     RegisteredServiceClient(RandomGenerator random) {
         this.random = random;
@@ -47,9 +48,20 @@ final class RegisteredServiceClient implements StormProgram {
             case OPENING -> Command.of("session", "open", "ttl", TTL / SECOND, "id", session);
             case REGISTERING -> Command.of("blob", "put", path(session), "address", "session", session);
             case RENEWING -> isDue ? Command.of("session", "renew", session) : null;
-            case KILLED -> isDue ? Command.of("key", "get", path(session)) : null;
+            case KILLED -> observe(nanos);
             case GONE -> null;
         };
+    }
+
+    /**
+     * Reads the key. Some simulated clusters use the first peer protocol, which has no ticks, so an overdue key is left
+     * to writes that only advance the time.
+     */
+    private Command observe(long nanos) {
+        killedAt = killedAt < 0 ? nanos : killedAt;
+        return nanos - killedAt > TTL + SECOND && random.nextBoolean()
+                ? Command.of("session", "renew", new UUID(0, 0))
+                : Command.of("key", "get", path(session));
     }
 
     @Override

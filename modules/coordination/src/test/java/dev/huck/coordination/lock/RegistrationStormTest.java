@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // Long enough for a thousand seeds.
 class RegistrationStormTest {
-    private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 40);
     private static final long FROM = Long.getLong("huck.storm.from", 1);
 
     /** The interval of ticks, and a little time to commit one. */
@@ -85,7 +85,7 @@ class RegistrationStormTest {
             check(seed, log);
         }
         System.out.printf(
-                "%d seeds: %d registrations outlived an outage longer than their time to live; %d were deleted on time%n",
+                "%d seeds: %d keys outlived an outage longer than their time to live; %d were deleted on time%n",
                 SEEDS, survivedOutages, promptDeletions);
         assertTrue(survivedOutages > 0, "no run had an outage longer than the time to live: run more seeds");
         assertTrue(promptDeletions >= SEEDS, "too few registrations were deleted on time");

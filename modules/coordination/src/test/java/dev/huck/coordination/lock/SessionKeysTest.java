@@ -319,7 +319,7 @@ class SessionKeysTest {
         for (int version : new int[] {0, 1}) {
             String error = assertThrows(CommandException.class, () -> tree.complete(caller(version), command(line)))
                     .getMessage();
-            assertTrue(String.valueOf(error).startsWith(version == 0 ? "BUSY " : "ERR not done: some nodes"), error);
+            assertTrue(String.valueOf(error).startsWith("BUSY "), error);
             tree.complete(caller(version), command("blob put /session session if value session"));
         }
         tree.complete(caller(2), command(line));
