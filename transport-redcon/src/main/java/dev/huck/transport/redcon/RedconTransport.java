@@ -128,7 +128,7 @@ final class RedconTransport implements Transport {
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
         this.movingNotifier = new MovingPushMessageSender(clients, options.redirect());
-        this.commands = new RespConnectionCommands(clients, options, this::leads);
+        this.commands = new RespConnectionCommands(clients, options, this::leads, this::disconnectClientsOf);
         this.port = bind(wanted, host);
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()
@@ -288,6 +288,11 @@ final class RedconTransport implements Transport {
      */
     private PeerHandshakeSettings handshake(String certificateHost) {
         return new PeerHandshakeSettings(options.advertise().orElse(address), certificateHost, tls, secret);
+    }
+
+    private int disconnectClientsOf(String user) {
+        ConnectionHandlerFactory started = handlers;
+        return started == null ? 0 : started.gateway().disconnectClientsOf(user);
     }
 
     private boolean leads() {

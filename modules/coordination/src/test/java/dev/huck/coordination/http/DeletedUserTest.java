@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.huck.coordination.Coordinator;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code ACL DELUSER} also disconnects the clients whose connections no longer carry commands. */
+/**
+ * {@code ACL DELUSER} and {@code CLIENT KILL USER} also disconnect the clients whose connections no longer carry
+ * commands.
+ */
 class DeletedUserTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
@@ -59,6 +63,31 @@ class DeletedUserTest {
             deleteUserAndWrite();
             assertNull(deleted.next("data: "));
             assertNotNull(other.next("data: "));
+        }
+    }
+
+    @Test
+    void clientKillEndsTheStreamsOfOnlyThatUser() throws IOException {
+        NODE.send("ACL", "SETUSER", "leaked", "on", ">secret", "~*", "+@all").orThrow();
+        String login = "Authorization: Basic " + Base64.getEncoder().encodeToString("leaked:secret".getBytes(UTF_8));
+        String request = "GET /api/keys/app/k?stream=true";
+        long before = ReplyFields.of(NODE.send("KEY", "PUT", "/app/j", "shown")).number("index") - 1;
+        int port = RawHttpRequest.port(NODE.node(0));
+        try (RawHttpRequest killed = new RawHttpRequest(NODE.node(0), request, "", login);
+                RawHttpRequest other = new RawHttpRequest(NODE.node(0), request, "", LOGIN);
+                RespTestClient follower = new RespTestClient(port);
+                RespTestClient operator = new RespTestClient(port)) {
+            assertEquals(200, killed.status());
+            assertEquals(200, other.status());
+            assertEquals("OK", follower.call("AUTH", "leaked", "secret"));
+            assertNotNull(follower.call("FOLLOW", "/app/j", "AFTER", before));
+
+            assertEquals(0L, operator.call("CLIENT", "KILL", "USER", "leaked", "ADDR", "127.0.0.1:1"));
+            assertEquals(2L, operator.call("CLIENT", "KILL", "USER", "leaked"));
+            NODE.send("KEY", "PUT", "/app/k", "hidden").orThrow();
+            assertNull(killed.next("data: "));
+            assertNotNull(other.next("data: "));
+            follower.readUntilClosed();
         }
     }
 

@@ -81,6 +81,17 @@ public interface Gateway {
     }
 
     /**
+     * Disconnects the in-process clients that act for connections of a user, such as those of {@link #client}. The
+     * transport calls this for {@code CLIENT KILL USER}, because it does not know the users of those connections.
+     *
+     * @param user the user's name
+     * @return the number of disconnected clients; 0 by default
+     */
+    default int disconnectClientsOf(String user) {
+        return 0;
+    }
+
+    /**
      * The node, for connections of another {@link Protocol} that show the node's status.
      *
      * @return the running node

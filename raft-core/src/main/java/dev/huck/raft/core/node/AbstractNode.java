@@ -120,6 +120,11 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     @Override
+    public int disconnectClientsOf(String user) {
+        return clients().disconnectClientsOf(user);
+    }
+
+    @Override
     public Session connected(ClientConnection connection) {
         return clients().connected(connection);
     }

@@ -173,6 +173,10 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return new LocalClient(context(), runner(), remote);
     }
 
+    int disconnectClientsOf(String user) {
+        return context().connections().disconnectInProcess(user);
+    }
+
     /** Opens an in-process client with all permissions, whose writes enter the log only in the given term. */
     Client fencedClient(long term) {
         return LocalClient.fenced(context(), runner(), term);

@@ -15,16 +15,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the {@code CLIENT} command and its subcommands. */
 final class ClientSubcommands {
     private final ClientRegistry clients;
     private final StandaloneHint standaloneHint;
+    private final ToIntFunction<String> killNonResp;
 
-    ClientSubcommands(ClientRegistry clients, StandaloneHint standaloneHint) {
+    ClientSubcommands(ClientRegistry clients, StandaloneHint standaloneHint, ToIntFunction<String> killNonResp) {
         this.clients = clients;
         this.standaloneHint = standaloneHint;
+        this.killNonResp = killNonResp;
     }
 
     void declare(CommandRegistry.Builder<RespConnectionCommands.TransportCommandHandler> table) {
@@ -254,7 +257,7 @@ final class ClientSubcommands {
         }
         List<RespConnection> toKill = toKill(null, command);
         toKill.forEach(RespConnection::kill);
-        return Integer.toString(toKill.size());
+        return Integer.toString(toKill.size() + killNonRespClients(command));
     }
 
     private void list(RespDispatcher dispatcher, Command command) {
@@ -305,8 +308,9 @@ final class ClientSubcommands {
         RespConnection self = dispatcher.connection();
         List<RespConnection> toKill = toKill(self, command);
         toKill.stream().filter(client -> client != self).forEach(RespConnection::kill);
+        int killedHere = toKill.size() + killNonRespClients(command);
         BiConsumer<List<String>, Reply> respond = (others, reply) -> {
-            long killed = toKill.size()
+            long killed = killedHere
                     + others.stream()
                             .filter(count -> !count.isEmpty())
                             .mapToLong(Long::parseLong)
@@ -324,6 +328,22 @@ final class ClientSubcommands {
         } else {
             dispatcher.replyAfterAskingPeers(command, respond);
         }
+    }
+
+    /**
+     * Closes the HTTP connections and streams that match a valid {@code CLIENT KILL}, and returns their number. Only
+     * their user is known, so they match no other filter.
+     */
+    private int killNonRespClients(Command command) {
+        String user = null;
+        for (int i = 1; i + 1 < command.count(); i += 2) {
+            if (command.is(i, "user") && user == null) {
+                user = command.string(i + 1);
+            } else if (!command.is(i, "skipme")) {
+                return 0;
+            }
+        }
+        return user == null ? 0 : killNonResp.applyAsInt(user);
     }
 
     /**

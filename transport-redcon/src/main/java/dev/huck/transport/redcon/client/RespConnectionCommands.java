@@ -12,6 +12,7 @@ import dev.huck.raft.api.spi.ReplySink;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -50,14 +51,16 @@ public final class RespConnectionCommands {
      * Declares the transport's commands.
      *
      * @param leads whether this node leads
+     * @param killNonResp closes a user's connections that do not carry RESP commands, and returns their number
      */
-    public RespConnectionCommands(ClientRegistry clients, Options options, BooleanSupplier leads) {
+    public RespConnectionCommands(
+            ClientRegistry clients, Options options, BooleanSupplier leads, ToIntFunction<String> killNonResp) {
         this.isMaster = options.standalone() ? () -> true : leads;
         CommandRegistry.Builder<TransportCommandHandler> table =
                 CommandRegistry.builder(respond -> (dispatcher, command) -> dispatcher.reply(respond::accept));
         table.group("connection", "@connection");
         declare(table);
-        this.clientSubcommands = new ClientSubcommands(clients, new StandaloneHint(options));
+        this.clientSubcommands = new ClientSubcommands(clients, new StandaloneHint(options), killNonResp);
         clientSubcommands.declare(table);
         this.commands = table.build();
     }

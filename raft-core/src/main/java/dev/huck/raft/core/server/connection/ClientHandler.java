@@ -270,6 +270,16 @@ public final class ClientHandler
         }
     }
 
+    @Override
+    public boolean disconnectIfUserIs(String user) {
+        ConnectionPrincipal principal = caller.principal();
+        if (principal == null || !principal.name().equals(Latin1Strings.of(user))) {
+            return false;
+        }
+        replies.abort();
+        return true;
+    }
+
     /**
      * Whether the client uses RESP2 and may be subscribed, so that it can't tell replies from pub/sub messages.
      * {@link #isSubscribed} gives the exact answer once the earlier commands have run.

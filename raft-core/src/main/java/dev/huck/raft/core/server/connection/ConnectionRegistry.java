@@ -29,6 +29,9 @@ public final class ConnectionRegistry {
 
         /** Disconnects the client if its user was deleted or has lost a subscribed channel. State machine thread only. */
         void recheckPermissions();
+
+        /** Disconnects the client if it has the given user, and returns whether it did. Thread-safe. */
+        boolean disconnectIfUserIs(String user);
     }
 
     void register(RegisteredClient client) {
@@ -70,6 +73,17 @@ public final class ConnectionRegistry {
      */
     void recheckPermissions() {
         aclClients.forEach(RegisteredClient::recheckPermissions);
+    }
+
+    /** Disconnects the in-process clients that act for a user, and returns their number. */
+    public int disconnectInProcess(String user) {
+        int count = 0;
+        for (RegisteredClient client : inProcess.values()) {
+            if (client.disconnectIfUserIs(user)) {
+                count++;
+            }
+        }
+        return count;
     }
 
     /** Makes in-process clients that are registered from now on close at once. */
