@@ -153,6 +153,20 @@
           <artifactId>huck-log</artifactId>
           <scope>provided</scope>
         </dependency>
+        <!-- The archive copies the coordinator's target/app/lib. This dependency only makes Maven build that first. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>coordination</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The binary archive, which needs only Java to run: the launchers in bin, all jars in lib, settings in conf. -->
+<!-- The binary archive, which needs only Java to run: the launchers in bin, jars in lib, settings in conf. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -26,6 +26,7 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>clone</include>
+        <include>coordinator</include>
         <include>huck-server</include>
         <include>huck-log</include>
       </includes>
@@ -42,6 +43,11 @@
         <include>lib/*.jar</include>
         <include>chronicle-jvm.args</include>
       </includes>
+    </fileSet>
+    <!-- The coordinator's jars are not in lib, where every other program would find and serve its HTTP resources. -->
+    <fileSet>
+      <directory>${project.basedir}/../modules/coordination/target/app/lib</directory>
+      <outputDirectory>coordinator/lib</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/../deploy/archive/conf</directory>

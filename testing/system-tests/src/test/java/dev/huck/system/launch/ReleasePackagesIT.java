@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the tar archive and the Debian package from {@code deploy/packages/build}, by unpacking them without installing
@@ -112,6 +114,11 @@ class ReleasePackagesIT {
                 "share/huck.service",
                 "share/clone.completion",
                 "share/clone.1",
+                "bin/coordinator",
+                "conf/coordinator.conf",
+                "share/huck-coordinator.service",
+                "share/coordinator.completion",
+                "share/coordinator.1",
                 "LICENSE",
                 "NOTICE",
                 "licenses/Apache-2.0.txt")) {
@@ -134,12 +141,15 @@ class ReleasePackagesIT {
         }
     }
 
-    @Test
-    void debianPackageContainsLauncherConfigurationScriptsAndManPage() throws Exception {
-        Path tree = folder.resolve("tree");
+    @ParameterizedTest
+    @CsvSource({"huck, huck.conf, 7481", "huck-coordinator, coordinator.conf, 7491"})
+    void debianPackageContainsLauncherConfigurationScriptsAndManPage(String name, String file, int port)
+            throws Exception {
+        Path tree = folder.resolve("tree of " + name);
         run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
         String control = run(List.of("dpkg-deb", "-I", debianPackage().toString(), "control", "conffiles"));
-        assertTrue(control.contains("\nVersion: 0.") && control.contains("\n/etc/huck/huck.conf\n"), control);
+        assertTrue(control.contains("\nVersion: 0.") && control.contains("\n/etc/huck/" + file + "\n"), control);
+        assertTrue(control.contains("\n/etc/default/" + name + "\n"), control);
         run(List.of(
                 "dpkg-deb",
                 "-e",
@@ -149,54 +159,83 @@ class ReleasePackagesIT {
             run(List.of("sh", "-n", folder.resolve("scripts").resolve(script).toString()));
         }
         assertTrue(Files.size(tree.resolve("usr/share/doc/huck/licenses/OLDAP-2.8.txt")) > 0);
-        String huck = tree.resolve("usr/bin/huck").toString();
-        assertTrue(run(List.of(huck, "--version")).startsWith("huck "));
+        String program = tree.resolve("usr/bin/" + name).toString();
+        String configuration = tree.resolve("etc/huck/" + file).toString();
+        assertTrue(run(List.of(program, "--version")).startsWith("huck "));
         assertEquals(
                 "the settings are valid\n",
-                run(List.of(
-                        huck,
-                        "--check-config",
-                        "--config",
-                        tree.resolve("etc/huck/huck.conf").toString(),
-                        "-d",
-                        "data")));
-        String completion = Files.readString(tree.resolve("usr/share/bash-completion/completions/huck"));
-        assertTrue(completion.contains("complete -F _complete_huck -o default huck "), completion);
-        String page = run(List.of(
-                "gzip", "-dc", tree.resolve("usr/share/man/man1/huck.1.gz").toString()));
-        assertTrue(page.contains("\nUsage: huck ") && page.contains("\\-\\-check\\-config"), page);
+                run(List.of(program, "--check-config", "--config", configuration, "-d", "data")));
+        String settings = run(List.of(program, "--print-config", "--config", configuration));
+        assertTrue(settings.contains("addr 127.0.0.1:" + port + " "), settings);
+        assertTrue(settings.contains("dir /var/lib/" + name + " "), settings);
+        Path completion = tree.resolve("usr/share/bash-completion/completions/" + name);
+        assertEquals(
+                "complete -o default -F _complete_" + name.replace('-', '_') + " " + name + "\n",
+                run(List.of("bash", "-c", ". \"$0\" && complete -p \"$1\"", completion.toString(), name)));
+        Path manual = tree.resolve("usr/share/man/man1/" + name + ".1.gz");
+        String page = run(List.of("gzip", "-dc", manual.toString())).replace("\\-", "-");
+        assertTrue(page.contains("\nUsage: " + name + " ") && page.contains("--check-config"), page);
+    }
+
+    @Test
+    void cloneAndCoordinatorRunSideBySideAndServeOnlyTheirOwnResources() throws Exception {
+        Path tree = folder.resolve("tree of both");
+        run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
+        try (ClusterProcesses nodes = new ClusterProcesses(Files.createDirectory(folder.resolve("both")))) {
+            NodeProcess clone = startService(nodes, tree, "huck");
+            NodeProcess coordinator = startService(nodes, tree, "huck-coordinator");
+            assertEquals("OK", clone.askWithRetry("SET", "a", "b"));
+            assertEquals(1L, coordinator.askWithRetry("LOCK", "ACQUIRE", "/job"));
+            assertEquals(200, httpStatus(coordinator, "/api/info"));
+            assertEquals(404, httpStatus(clone, "/api/info"));
+        }
+    }
+
+    /** Starts a program of an unpacked Debian package with a cache directory, as systemd does. */
+    private static NodeProcess startService(ClusterProcesses nodes, Path tree, String name) throws Exception {
+        String cache = "CACHE_DIRECTORY=" + Files.createTempDirectory(folder, "cache");
+        return nodes.prepare(List.of())
+                .program(List.of("env", cache, tree.resolve("usr/bin/" + name).toString()))
+                .start();
+    }
+
+    private static int httpStatus(NodeProcess node, String path) throws Exception {
+        URI uri = URI.create("http://" + node.address() + path);
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     @Test
     void serviceKeepsServingWhenAnUpgradeRemovesItsJars() throws Exception {
         Path tree = folder.resolve("tree that is upgraded");
         run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
-        String cache = "CACHE_DIRECTORY=" + Files.createDirectory(folder.resolve("cache"));
         try (ClusterProcesses cluster = new ClusterProcesses(Files.createDirectory(folder.resolve("upgraded")))) {
-            NodeProcess node = cluster.prepare(List.of())
-                    .program(List.of("env", cache, tree.resolve("usr/bin/huck").toString()))
-                    .start();
+            NodeProcess node = startService(cluster, tree, "huck");
             cluster.awaitLeader();
             Files.move(tree.resolve("usr/share/huck/lib"), tree.resolve("usr/share/huck/replaced"));
             // The first HTTP request makes the node search all of its jars for resources.
-            HttpResponse<String> response = HttpClient.newHttpClient()
-                    .send(
-                            HttpRequest.newBuilder(URI.create("http://" + node.address() + "/livez"))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
-            assertEquals(200, response.statusCode(), response.body());
+            assertEquals(200, httpStatus(node, "/livez"));
         }
     }
 
-    @Test
-    void systemdUnitIsValidAndHardened() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"huck, huck.conf", "huck-coordinator, coordinator.conf"})
+    void systemdUnitIsValidAndHardened(String name, String file) throws Exception {
         RequiredPrograms.require("systemd-analyze");
-        Path tree = folder.resolve("tree of the unit");
+        Path tree = folder.resolve("tree of the unit " + name);
         run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
-        String text = Files.readString(tree.resolve("usr/lib/systemd/system/huck.service"));
-        assertTrue(text.contains("\nExecStart=/usr/bin/huck --config /etc/huck/huck.conf\n"), text);
+        String text = Files.readString(tree.resolve("usr/lib/systemd/system/" + name + ".service"));
+        for (String line : List.of(
+                "ExecStart=/usr/bin/" + name + " --config /etc/huck/" + file,
+                "User=" + name,
+                "StateDirectory=" + name,
+                "CacheDirectory=" + name,
+                "ReadWritePaths=-/var/backups/" + name)) {
+            assertTrue(text.contains("\n" + line + "\n"), line + " is not in\n" + text);
+        }
         // The program and its man page are not installed on this machine, so the check must not look for them.
-        Path unit = Files.writeString(folder.resolve("huck.service"), text.replace("/usr/bin/huck", "/bin/sh"));
+        Path unit = Files.writeString(folder.resolve(name + ".service"), text.replace("/usr/bin/" + name, "/bin/sh"));
         assertEquals(
                 "",
                 run(List.of("systemd-analyze", "verify", "--man=no", unit.toString())) + read(folder.resolve("err")));
