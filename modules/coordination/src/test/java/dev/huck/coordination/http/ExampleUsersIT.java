@@ -2,9 +2,10 @@ package dev.huck.coordination.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Await;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import dev.huck.harness.RespTestClient.ErrorReply;
@@ -32,7 +33,7 @@ class ExampleUsersIT {
         node = new NodeProcess(folder, Ports.free(), List.of("--auth", "default-password"))
                 .launcher("coordinator")
                 .start();
-        ClusterProcesses.await("the node to be ready", () -> "OK".equals(call("default", "RAFT READY")) ? node : null);
+        Await.until("the node to be ready", () -> "OK".equals(call("default", "RAFT READY")));
         for (String command : ManualPage.codeBlock("security.md", "Users for the coordinator")
                 .lines()
                 .toList()) {
@@ -93,6 +94,25 @@ class ExampleUsersIT {
 
         String foreign = allowed("admin", "SESSION OPEN TTL 600");
         allowed("admin", "LOCK ACQUIRE /billing/job SESSION " + foreign);
+        refused("shop", "SESSION CLOSE " + foreign);
+    }
+
+    @Test
+    void serviceRegistersKeysOfItsSessionOnlyBelowItsPath() throws Exception {
+        String own = allowed("shop", "SESSION OPEN TTL 600");
+        Await.until(
+                "the cluster to use the commands for keys of sessions",
+                () -> call("shop", "BLOB PUT /shop/instances/1 host SESSION " + own) instanceof List);
+        refused("shop", "BLOB PUT /billing/instances/1 host SESSION " + own);
+        assertTrue(allowed("observer", "KEY GET /shop/instances/1").contains(own));
+        refused("observer", "BLOB PUT /shop/instances/2 host SESSION " + own, "KEY REFRESH /shop/instances/1 TTL 5");
+        assertEquals(403, status("observer", "DELETE", "/api/sessions/" + own));
+        assertEquals(200, status("shop", "PUT", "/api/sessions/" + own));
+        allowed("shop", "SESSION CLOSE " + own);
+        assertNull(call("observer", "KEY GET /shop/instances/1"));
+
+        String foreign = allowed("admin", "SESSION OPEN TTL 600");
+        allowed("admin", "BLOB PUT /billing/instances/1 host SESSION " + foreign);
         refused("shop", "SESSION CLOSE " + foreign);
     }
 
