@@ -25,7 +25,7 @@ public final class CommandVersions {
      * @throws CommandException if the cluster may use an earlier version
      */
     public static void require(Caller caller, int version) {
-        // The error asks for a retry, because a new cluster or a starting node also reports an earlier version at first.
+        // The error asks for a retry, because a new cluster or a starting node also reports an earlier version.
         if (caller.version() < version) {
             throw new CommandException("BUSY nothing was done: this node has just started, or some nodes are older and"
                     + " lack this command or an option of it. Try again, and update all nodes if this error stays");

@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that registers with a key of its session, and renews the session. When the faults have ended, the service is
- * killed, and the program only waits until the key is gone.
+ * A service that registers with a key of its session, and renews the session. When the faults have ended, the service
+ * is killed, and the program only waits until the key is gone.
  */
 final class RegisteredServiceClient implements StormProgram {
     static final long SECOND = 1_000_000_000L;

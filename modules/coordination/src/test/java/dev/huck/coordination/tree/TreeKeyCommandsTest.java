@@ -103,8 +103,8 @@ class TreeKeyCommandsTest {
                 "KEY PUT / 1 | ERR the root is a directory, and can't have a value",
                 "KEY DELETE / | ERR the root can't be deleted; delete what is in it",
                 "KEY PUT /x 1 TTL 0 | ERR TTL must be a whole number from 1 to 3155760000",
-                "KEY PUT /x 1 EX 5 | 'ERR unexpected ''EX'': use KEY PUT path value [TYPE type] [TTL seconds|SESSION id]"
-                        + " [IF MISSING|EXISTS|INDEX index|VALUE value]'",
+                "KEY PUT /x 1 EX 5 | 'ERR unexpected ''EX'': use KEY PUT path value [TYPE type]"
+                        + " [TTL seconds|SESSION id] [IF MISSING|EXISTS|INDEX index|VALUE value]'",
                 "KEY PUT /x 1 IF | ERR IF takes MISSING, EXISTS, INDEX number or VALUE value",
                 "KEY DELETE /x IF MISSING | ERR IF takes EXISTS, INDEX number or VALUE value",
                 "CHANGES -1 | ERR the number of a change must be a whole number, 0 or more",
