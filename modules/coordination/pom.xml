@@ -21,6 +21,9 @@
     <huck.javadoc.internal>true</huck.javadoc.internal>
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.test.jvm>--enable-native-access=ALL-UNNAMED</huck.test.jvm>
+    <!-- The tests of the Java client use Lettuce, which shares the nodes' Netty but is not required by this module. -->
+    <surefire.useModulePath>false</surefire.useModulePath>
+    <failsafe.useModulePath>false</failsafe.useModulePath>
   </properties>
 
   <dependencies>
@@ -79,6 +82,11 @@
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>huck-harness</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>huck-client</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

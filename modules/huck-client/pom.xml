@@ -33,6 +33,10 @@
       <artifactId>lettuce-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
       <scope>test</scope>

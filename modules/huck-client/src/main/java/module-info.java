@@ -5,6 +5,7 @@ module dev.huck.client {
     requires static org.jspecify;
     requires io.netty.common;
     requires io.netty.transport;
+    requires org.slf4j;
 
     // Lettuce is an automatic module, which can't declare its own requirements, so they are listed here.
     requires transitive lettuce.core;
@@ -12,4 +13,5 @@ module dev.huck.client {
     requires io.netty.resolver.dns;
 
     exports dev.huck.client;
+    exports dev.huck.client.coordination;
 }

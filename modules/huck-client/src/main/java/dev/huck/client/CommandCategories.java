@@ -21,7 +21,7 @@ final class CommandCategories {
             Set.of("info", "ping", "raft|index", "raftleader", "raftpeers", "raftstate", "raftstats");
 
     /** Assumed if the user is not permitted to list the commands. */
-    private static final Set<String> REDIS_BLOCKING_COMMANDS = Set.of(
+    private static final Set<String> KNOWN_BLOCKING_COMMANDS = Set.of(
             "blmove",
             "blmpop",
             "blpop",
@@ -30,6 +30,9 @@ final class CommandCategories {
             "bzmpop",
             "bzpopmax",
             "bzpopmin",
+            "election|campaign",
+            "election|observe",
+            "lock|acquire",
             "xread",
             "xreadgroup");
 
@@ -61,7 +64,7 @@ final class CommandCategories {
     /** Whether a command is known to wait for data, if it finds none. */
     boolean isBlocking(Command command) {
         Set<String> listed = blocking;
-        if (!contains(listed == null ? REDIS_BLOCKING_COMMANDS : listed, command)) {
+        if (!contains(listed == null ? KNOWN_BLOCKING_COMMANDS : listed, command)) {
             return false;
         }
         boolean isStreamRead = command.name().equals("xread") || command.name().equals("xreadgroup");

@@ -14,11 +14,11 @@ import io.netty.channel.socket.DuplexChannel;
  * for that, and does not expose a connection's channel.
  */
 final class HalfCloseHandler extends ChannelOutboundHandlerAdapter {
-    /** Adds the handler to each connection, where it sees commands before Lettuce encodes them. */
+    /** Adds the client's handlers to each connection, where they see commands before Lettuce encodes them. */
     static final NettyCustomizer INSTALLER = new NettyCustomizer() {
         @Override
         public void afterChannelInitialized(Channel channel) {
-            channel.pipeline().addLast(new HalfCloseHandler());
+            channel.pipeline().addLast(new HalfCloseHandler(), new StreamSignalHandler());
         }
     };
 

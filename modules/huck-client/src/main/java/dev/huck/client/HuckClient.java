@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +72,8 @@ public final class HuckClient implements Client {
     private volatile int syncedConnection;
     /** The number of completed blocking commands that {@code RAFT INDEX} is known to cover. */
     private volatile long syncedBlockingCommands;
+
+    private volatile boolean isClosed;
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
@@ -197,6 +200,46 @@ public final class HuckClient implements Client {
         return new ExactlyOnceClient(this::connection, timeout);
     }
 
+    /**
+     * Opens a separate connection with this client's credentials, to the leader if it is reachable. That connection
+     * never retries, reconnects or times out, and no command of this client delays it. The caller must close it.
+     *
+     * @return a stage that is completed with the connection. It fails if the node that was tried is unreachable, and
+     *     the next call then tries another node; it fails with {@link HuckException.Stopped} if this client is closed
+     */
+    public CompletionStage<Client> openConnection() {
+        return connectSeparately().thenApply(Client.class::cast);
+    }
+
+    /**
+     * Sends a command that streams replies, such as the coordinator's {@code FOLLOW}, on a separate connection. The
+     * replies are discarded, and only their arrival is signalled.
+     *
+     * @param command the command
+     * @param signal runs on an I/O thread whenever data arrives; it must not block
+     * @return a future that is completed when the connection has failed or ended. Cancelling it closes the connection
+     */
+    public CompletableFuture<Void> signalReplies(Command command, Runnable signal) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        var unused = connectSeparately()
+                .thenCompose(node -> {
+                    CompletionStage<Answer> stream = node.signalReplies(command, signal);
+                    var unusedClose = ended.whenComplete((nothing, cancellation) -> node.close());
+                    return stream;
+                })
+                .whenComplete((answer, failure) -> ended.complete(null));
+        return ended;
+    }
+
+    private CompletionStage<NodeConnection> connectSeparately() {
+        if (isClosed) {
+            return CompletableFuture.failedFuture(new HuckException.Stopped("the client is closed"));
+        }
+        // Within a stage, an exception from a Lettuce that is shutting down fails the stage instead of the caller.
+        return CompletableFuture.completedFuture(nodes)
+                .thenCompose(connector -> connector.connect(Optional.empty(), null, (node, to) -> {}));
+    }
+
     /** {@inheritDoc} The proxy uses this client's timeout. */
     @Override
     public <T> T as(Class<T> service) {
@@ -250,11 +293,22 @@ public final class HuckClient implements Client {
         }
     }
 
+    /**
+     * Returns whether this client has been closed.
+     *
+     * @return true once {@link #close} has been called
+     */
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     @Override
     public void close() {
+        isClosed = true;
         if (!loop.isShuttingDown()) {
             loop.submit(queue::close).syncUninterruptibly();
             loop.submit(blockingPool::close).syncUninterruptibly();
+            nodes.closeAll();
             lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(2));
             lettuce.getResources().shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         }

@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ final class LeaderConnector {
     private volatile String unreachable = "";
 
     private final CommandCategories categories = new CommandCategories();
+    private final Set<NodeConnection> connections = ConcurrentHashMap.newKeySet();
 
     LeaderConnector(RedisClient lettuce, List<RedisURI> seeds) {
         this.lettuce = lettuce;
@@ -108,7 +111,20 @@ final class LeaderConnector {
                     unreachable = address;
                     return CompletableFuture.failedFuture(ConnectFailures.wrap(address, failure));
                 })
-                .thenApply(connection -> new NodeConnection(connection, address));
+                .thenApply(connection -> {
+                    NodeConnection node = new NodeConnection(connection, address);
+                    connections.add(node);
+                    var unused = node.closed().thenRun(() -> connections.remove(node));
+                    return node;
+                });
+    }
+
+    /** Closes all connections and waits for that, because Lettuce's shutdown logs a warning for each closing one. */
+    void closeAll() {
+        connections.forEach(NodeConnection::close);
+        CompletableFuture.allOf(connections.stream().map(NodeConnection::closed).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, 2, TimeUnit.SECONDS)
+                .join();
     }
 
     /**

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,6 +24,7 @@ final class NodeConnection implements Client {
     private final StatefulRedisConnection<byte[], byte[]> wire;
     private final String address;
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** The read options last set on this connection. Guarded by this object's lock, as is all sending. */
     private ReadOptions readOptions = ReadOptions.DEFAULT;
 
@@ -110,12 +112,20 @@ final class NodeConnection implements Client {
         return Command.of("RAFT", words.toArray());
     }
 
+    /** Sends a command whose replies are only signalled. The stage is completed when the connection ends. */
+    synchronized CompletionStage<Answer> signalReplies(Command command, Runnable signal) {
+        return dispatch(new StreamSignalHandler.Keyword(command.typedName(), signal), command);
+    }
+
     private CompletionStage<Answer> dispatch(Command command) {
+        return dispatch(new CommandKeyword(command.typedName().getBytes(StandardCharsets.UTF_8)), command);
+    }
+
+    private CompletionStage<Answer> dispatch(ProtocolKeyword name, Command command) {
         CommandArgs<byte[], byte[]> words = new CommandArgs<>(ByteArrayCodec.INSTANCE);
         for (int i = 0; i < command.count(); i++) {
             words.add(command.bytes(i));
         }
-        CommandKeyword name = new CommandKeyword(command.typedName().getBytes(StandardCharsets.UTF_8));
         return wire.async().dispatch(name, new LettuceResultOutput(), words).handle((result, problem) -> {
             if (problem == null) {
                 return ReplyClassifier.answer(result);
@@ -139,10 +149,15 @@ final class NodeConnection implements Client {
         return send("RAFT", "INDEX").toCompletableFuture().join().asLong();
     }
 
+    /** Returns a future that is completed when {@link #close} has finished. */
+    CompletableFuture<Void> closed() {
+        return closed;
+    }
+
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) { // Lettuce logs a warning at a second close.
-            var unused = wire.closeAsync(); // Nothing waits for the close to finish.
+            var unused = wire.closeAsync().whenComplete((nothing, failure) -> closed.complete(null));
         }
     }
 }

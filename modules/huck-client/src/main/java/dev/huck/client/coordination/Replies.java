@@ -1,0 +1,53 @@
+package dev.huck.client.coordination;
+
+import dev.huck.raft.api.Result;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+/** Interprets the coordinator's replies. */
+final class Replies {
+    /** The pause before a command is sent again. */
+    static final long RETRY_DELAY_MILLIS = 100;
+
+    private static final Set<String> TEMPORARY_ERRORS =
+            Set.of("BUSY", "CLUSTERDOWN", "LOADING", "MACHINE", "MOVED", "READONLY", "TRY", "UNKNOWN");
+
+    private Replies() {}
+
+    /** Returns the first word of an error; empty for other replies. */
+    static String errorCode(Result reply) {
+        return reply instanceof Result.Error error ? error.message().split(" ", 2)[0] : "";
+    }
+
+    /** Whether a command was refused for the moment, or its outcome is unknown. */
+    static boolean isTemporaryError(Result reply) {
+        return TEMPORARY_ERRORS.contains(errorCode(reply));
+    }
+
+    /** Returns the elements of an array, or throws the reply if it is an error. */
+    static List<Result> elements(Result reply) {
+        return ((Result.Array) reply.orThrow()).elements();
+    }
+
+    /** Returns a field of a map, which the client receives as a list of names and values; null if it is absent. */
+    static Result field(Result map, String name) {
+        List<Result> pairs = elements(map);
+        for (int i = 0; i < pairs.size(); i += 2) {
+            if (pairs.get(i).asString().equals(name)) {
+                return pairs.get(i + 1);
+            }
+        }
+        return new Result.Nil();
+    }
+
+    /** Waits for a stage that never fails. */
+    static <T> T await(CompletionStage<T> stage) throws InterruptedException {
+        try {
+            return stage.toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+}
