@@ -98,6 +98,28 @@ tests:
           - labels: '{instance="a"}'
             value: 1
 
+  - name: backups that fail and grow old, beside backups that work
+    interval: 1m
+    input_series:
+      - series: huck_backups_failing{instance="a"}
+        values: 1x30
+      - series: huck_backups_failing{instance="b"}
+        values: 0x30
+      - series: huck_backup_age_seconds{instance="a"}
+        values: 5400+60x30
+      - series: huck_backup_age_seconds{instance="b"}
+        values: 2400+60x30
+      - series: huck_backup_interval_seconds{instance="a"}
+        values: 3600x30
+      - series: huck_backup_interval_seconds{instance="b"}
+        values: 3600x30
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname=~"HuckBackup.*", alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 2
+
   - name: a disk that fills up, beside one with room
     interval: 10m
     input_series:

@@ -106,6 +106,22 @@ groups:
           summary: "{{ $labels.instance }} can't take snapshots"
           description: "The log grows until the disk is full. http://{{ $labels.instance }}/readyz shows the reason; SAVE tries again."
 
+      - alert: HuckBackupsFail
+        expr: huck_backups_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can't write backups or archive the log"
+          description: "Recent writes may not be restorable. http://{{ $labels.instance }}/readyz shows the reason."
+
+      - alert: HuckBackupIsOld
+        expr: huck_backup_age_seconds > 1.5 * huck_backup_interval_seconds
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest backup of {{ $labels.instance }} is overdue"
+          description: "Check the folder that --backup-dir names, and that the node knows a leader."
+
       # Lower the threshold if your certificates are renewed less than 14 days before they expire.
       - alert: HuckCertificateExpiresSoon
         expr: huck_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400

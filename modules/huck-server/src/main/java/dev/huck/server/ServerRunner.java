@@ -34,8 +34,8 @@ final class ServerRunner {
     static final int CANNOT_START = 1;
     static final int USAGE_ERROR = 2;
     static final int FAILED = 3;
-    /** Not an exit code: the node stopped because it was invited to a cluster, which it joins when it is reopened. */
-    private static final int INVITED = -1;
+    /** Not an exit code: the node stopped to be reopened, so that it joins a cluster or restores a backup. */
+    private static final int REOPEN = -1;
     /**
      * How long a node may take to stop, in addition to a leadership transfer. Longer than the node waits for a hanging
      * disk.
@@ -131,7 +131,7 @@ final class ServerRunner {
             do {
                 ending.set(false);
                 end = serve(options, redis, initOnly, systemd);
-            } while (end == INVITED);
+            } while (end == REOPEN);
             return end;
         } catch (Error e) {
             if (!hasOpened) {
@@ -201,8 +201,9 @@ final class ServerRunner {
             printError("can't start: " + withoutErrorCode(e)); // the node was listening, but could not join
             return e.getCause() instanceof TimeoutException ? FAILED : CANNOT_START;
         } catch (HuckException e) {
-            if (String.valueOf(e.getMessage()).startsWith("INVITED ") && removeShutdownHook(stopper)) {
-                return INVITED;
+            String message = String.valueOf(e.getMessage());
+            if ((message.startsWith("INVITED ") || message.startsWith("RESTORING ")) && removeShutdownHook(stopper)) {
+                return REOPEN;
             }
             if (!ending.get()) {
                 printError("stopped: " + withoutErrorCode(e));

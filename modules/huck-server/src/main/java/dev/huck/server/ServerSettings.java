@@ -5,6 +5,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
+import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
@@ -150,6 +151,10 @@ final class ServerSettings {
         ifSet(Setting.LEARNER, value -> options.learner(value.asBoolean()));
         ifSet(Setting.READMIT, value -> options.readmit(value.asBoolean()));
         ifSet(Setting.RESTORE, value -> options.restore(path(value)));
+        ifSet(Setting.RESTORE_BEFORE, value -> options.restoreBefore(restorePoint(value)));
+        ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(path(value)));
+        time(Setting.BACKUP_INTERVAL, options::backupInterval);
+        time(Setting.BACKUP_RETENTION, options::backupRetention);
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(backend(value, backends)));
@@ -356,6 +361,14 @@ final class ServerSettings {
             return Path.of(given.value());
         } catch (InvalidPathException e) {
             throw given.invalid("not a path: " + e.getReason());
+        }
+    }
+
+    private static RestorePoint restorePoint(SettingValue given) {
+        try {
+            return RestorePoint.parse(given.value());
+        } catch (IllegalArgumentException e) {
+            throw given.invalid(String.valueOf(e.getMessage()));
         }
     }
 

@@ -109,6 +109,11 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
                 case "h" -> {
                     return Duration.ofHours(number);
                 }
+                case "d" -> {
+                    if (number <= Integer.MAX_VALUE) {
+                        return Duration.ofDays(number);
+                    }
+                }
                 default -> {}
             }
         }

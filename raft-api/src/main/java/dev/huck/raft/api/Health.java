@@ -26,6 +26,12 @@ public record Health(List<Check> checks) {
      */
     public static final String SNAPSHOTS = "snapshots";
 
+    /**
+     * The name of the check that backups are recent and the log is being archived. Only a node with
+     * {@link Options#backupDirectory} has this check, and it does not count for {@link #isReady}.
+     */
+    public static final String BACKUPS = "backups";
+
     /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);
@@ -43,10 +49,10 @@ public record Health(List<Check> checks) {
     /**
      * Whether clients should be sent to this node.
      *
-     * @return whether all checks other than {@link #SNAPSHOTS} have passed
+     * @return whether all checks other than {@link #SNAPSHOTS} and {@link #BACKUPS} have passed
      */
     public boolean isReady() {
-        return without(SNAPSHOTS).checks.stream().allMatch(Check::passed);
+        return without(SNAPSHOTS).without(BACKUPS).checks.stream().allMatch(Check::passed);
     }
 
     /**

@@ -16,7 +16,7 @@ public interface NodeDirectory extends AutoCloseable {
 
     /**
      * Opens a directory with the engine that created it. Also opens a backup, which is a single snapshot file and can
-     * only be described and verified.
+     * only be described and verified, and an {@link Options#backupDirectory}, whose log can also be read.
      *
      * @param directory the node's directory, or a backup
      * @return the open directory; close it before you start the node

@@ -495,15 +495,43 @@ public final class Options {
     }
 
     /**
-     * A backup, which is a snapshot file of any node, from which to start a new cluster with the backup's data,
-     * replicated time and client sessions. The backup is used only if the directory is empty, or was restored from the
-     * same file; if the directory has other data, the node does not start. The other nodes then join with empty
+     * A backup from which to start a new cluster with the backup's data, replicated time and client sessions: a
+     * snapshot file of any node, or a {@link #backupDirectory}. The backup is used only if the directory is empty; if
+     * the directory has data that was not restored, the node does not start. The other nodes then join with empty
      * directories.
      *
-     * @return the file; empty by default
+     * <p>With {@link #expect}, all nodes get this option. The node that they elect stops with a
+     * {@link HuckException.Stopped} whose code is {@code RESTORING}, and restores the backup when it is opened again.
+     *
+     * @return the file or folder; empty by default
      */
     public Optional<Path> restore() {
         return Optional.ofNullable(values.restore);
+    }
+
+    /** @return the point before which the {@link #restore} of a folder ends; by default, the end of the archived log */
+    public Optional<RestorePoint> restoreBefore() {
+        return Optional.ofNullable(values.restoreBefore);
+    }
+
+    /**
+     * The folder to which this node writes backups and archives the log. Nodes may share it. A folder that is full,
+     * missing or slow does not affect the cluster, but fails the check {@link Health#BACKUPS}.
+     *
+     * @return the folder; empty by default, for no backups
+     */
+    public Optional<Path> backupDirectory() {
+        return Optional.ofNullable(values.backupDirectory);
+    }
+
+    /** @return the time between full backups, at least a second; default 6 hours */
+    public Duration backupInterval() {
+        return values.backupInterval;
+    }
+
+    /** @return how far back the {@link #backupDirectory} must allow a restore; default 7 days */
+    public Duration backupRetention() {
+        return values.backupRetention;
     }
 
     /** @return the program's version, for the command {@code VERSION}; default: Huck's */
@@ -582,6 +610,10 @@ public final class Options {
         private long diskWarningBytes;
         private boolean snapshotsFromMembers;
         private @Nullable Path restore;
+        private @Nullable RestorePoint restoreBefore;
+        private @Nullable Path backupDirectory;
+        private Duration backupInterval = Duration.ofHours(6);
+        private Duration backupRetention = Duration.ofDays(7);
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
 
@@ -643,6 +675,10 @@ public final class Options {
             this.diskWarningBytes = other.diskWarningBytes;
             this.snapshotsFromMembers = other.snapshotsFromMembers;
             this.restore = other.restore;
+            this.restoreBefore = other.restoreBefore;
+            this.backupDirectory = other.backupDirectory;
+            this.backupInterval = other.backupInterval;
+            this.backupRetention = other.backupRetention;
             this.programVersion = other.programVersion;
             this.clock = other.clock;
         }
@@ -656,6 +692,30 @@ public final class Options {
         /** Sets {@link Options#restore}. */
         public Builder restore(Path value) {
             this.restore = value;
+            return this;
+        }
+
+        /** Sets {@link Options#restoreBefore}. */
+        public Builder restoreBefore(RestorePoint value) {
+            this.restoreBefore = value;
+            return this;
+        }
+
+        /** Sets {@link Options#backupDirectory}. */
+        public Builder backupDirectory(Path value) {
+            this.backupDirectory = value;
+            return this;
+        }
+
+        /** Sets {@link Options#backupInterval}. */
+        public Builder backupInterval(Duration value) {
+            this.backupInterval = value;
+            return this;
+        }
+
+        /** Sets {@link Options#backupRetention}. */
+        public Builder backupRetention(Duration value) {
+            this.backupRetention = value;
             return this;
         }
 
@@ -1046,8 +1106,23 @@ public final class Options {
             check(sessionTotalBytes >= 0, "sessionTotalBytes must not be negative");
             check(protocolMax >= 0, "protocolMax must be a protocol version, or 0 for the newest");
             check(
-                    restore == null || (join == null && !learner && discover == null),
-                    "restore creates a new cluster, so it can't be combined with join, discover or learner");
+                    restore == null || expect > 0 || (join == null && !learner && discover == null),
+                    "restore creates a new cluster, so it can't be combined with join, discover or learner, unless all"
+                            + " nodes have the same options and expect");
+            check(restoreBefore == null || restore != null, "restoreBefore needs restore, which names the backups");
+            check(
+                    backupInterval.toSeconds() >= 1 && backupInterval.toDays() <= 3652,
+                    "backupInterval must be between a second and 10 years");
+            check(
+                    backupRetention.toSeconds() >= 1 && backupRetention.toDays() <= 36525,
+                    "backupRetention must be between a second and 100 years");
+            check(
+                    backupDirectory == null
+                            || !backupDirectory
+                                    .toAbsolutePath()
+                                    .normalize()
+                                    .startsWith(directory.toAbsolutePath().normalize()),
+                    "backupDirectory must be outside the node's directory, and preferably on another disk");
             check(
                     expect == 0 || (expect >= 2 && expect <= MAX_EXPECTED_NODES),
                     "expect must be 2 to " + MAX_EXPECTED_NODES + ": a cluster of one node is created without it");

@@ -120,7 +120,8 @@ final class RatisNode extends AbstractNode {
             links.resumeImport(cluster);
         }
         if (isNew && options.restore().isPresent()) {
-            RatisBackupRestorer.restore(options.restore().get(), snapshots, machines);
+            ClientServingComponents.restoreInput(environment, options, transport, machines)
+                    .restoreWith(file -> RatisBackupRestorer.restore(file, snapshots, machines));
         }
         if (isNew && options.join().isEmpty()) {
             folder.setCluster(UUID.randomUUID(), NodeIdentityFile.JoinMode.CREATED);

@@ -16,8 +16,10 @@ final class DirectoryInfoFormatter {
 
     static List<String> lines(DirectoryInfo info) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
-        if (Files.isRegularFile(info.directory())) {
+        boolean isArchive = info.log().filter(log -> log.backend().equals("archive")).isPresent();
+        if (Files.isRegularFile(info.directory()) || isArchive) {
             text.line("backup", info.directory().toString());
+            info.log().ifPresent(text::log);
         } else {
             text.line("directory", info.directory().toString());
             info.identity()
@@ -31,7 +33,9 @@ final class DirectoryInfoFormatter {
                             + TerminalFormatter.of(snapshot.time()) + ", " + size(snapshot.bytes()) + ", "
                             + snapshot.name());
         }
-        text.configuration(info.configuration(), info.members());
+        if (!isArchive) {
+            text.configuration(info.configuration(), info.members());
+        }
         info.damages().forEach(damage -> text.line("damaged", TerminalFormatter.of(damage)));
         return text.lines;
     }

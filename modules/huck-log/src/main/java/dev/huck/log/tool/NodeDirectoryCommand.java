@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 abstract class NodeDirectoryCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
-            description = "the node's directory; the node must be stopped. For info and verify also a backup file")
+            description = "the directory of a stopped node, or a folder of backups. For info and verify also a backup file")
     private Path path = Path.of("");
 
     @Spec

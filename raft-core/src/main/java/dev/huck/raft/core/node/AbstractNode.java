@@ -23,6 +23,7 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.command.ReadinessCheck;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +181,10 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public Health health() {
-        return ReadinessCheck.of(currentCluster(), clients().runner());
+        List<Health.Check> checks = new ArrayList<>(
+                ReadinessCheck.of(currentCluster(), clients().runner()).checks());
+        clients().checkBackups().ifPresent(checks::add);
+        return new Health(checks);
     }
 
     @Override
@@ -367,6 +371,7 @@ public abstract class AbstractNode implements Node, Gateway {
         HuckException reported = problem;
         try {
             steps.accept(problem);
+            clients().stopBackups();
         } catch (RuntimeException | Error e) {
             reported = problem == null ? toHuckException(e) : problem;
             throw e;

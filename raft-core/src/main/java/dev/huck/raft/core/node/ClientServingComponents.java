@@ -1,22 +1,29 @@
 package dev.huck.raft.core.node;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.node.backup.ScheduledBackups;
+import dev.huck.raft.core.offline.RestoreInput;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -27,9 +34,15 @@ import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +58,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     // node.
     private @Nullable ServerWiring wiring;
 
+    private @Nullable ScheduledBackups backups;
     private Consumer<StateMachineRunner> boot = StateMachineRunner::boot;
 
     /**
@@ -97,6 +111,52 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         } else {
             host.transport().start(gateway);
         }
+        if (backups != null) {
+            backups.start();
+        }
+    }
+
+    void stopBackups() {
+        if (backups != null) {
+            backups.stop();
+        }
+    }
+
+    /** Returns the health check of the scheduled backups; empty if the options name no folder for them. */
+    Optional<Health.Check> checkBackups() {
+        return backups == null ? Optional.empty() : Optional.of(backups.check());
+    }
+
+    /** Returns what an engine restores if the options name a backup. */
+    public static RestoreInput restoreInput(
+            NodeEnvironment environment, Options options, Transport transport, MachineSource machines) {
+        return new RestoreInput(
+                options, machines, machine -> describeNodeCommands(environment, options, transport, machine));
+    }
+
+    /** Scripts can ask which commands exist, so a replay needs the node's command table. It runs none of them. */
+    private static Function<Command, @Nullable CommandSpec> describeNodeCommands(
+            NodeEnvironment environment, Options options, Transport transport, Machine machine) {
+        ProcessResources host = ProcessResources.of(environment, options, transport);
+        try {
+            BuiltInCommands commands = new BuiltInCommands(
+                    host,
+                    new StartingClusterAdmin(NodeStatusReports.startupStatus("", 0, Role.FOLLOWER), host),
+                    new ClientCounters(environment.nanoTime(), Map::of),
+                    SnapshotStore.open(environment.disk(), options.snapshotsKept()),
+                    () -> {
+                        throw new IllegalStateException("a replay has no clients");
+                    },
+                    () -> {},
+                    transport.commands(),
+                    transport.settings());
+            commands.check(machine);
+            return command -> commands.lookUp(command).spec();
+        } catch (IOException e) {
+            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+        } finally {
+            host.stopThreads();
+        }
     }
 
     /** Runs a task at once, or after {@link #start} if the node {@linkplain #isStarting is starting}. Thread-safe. */
@@ -145,6 +205,11 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters);
         commands.check(opened.context().machine());
         wiring = opened;
+        Path backupDirectory = host.options().backupDirectory().orElse(null);
+        if (backupDirectory != null) {
+            backups = new ScheduledBackups(backupDirectory, host, cluster, snapshots);
+            opened.runner().onCommitted(backups::onCommitted);
+        }
         boot.accept(opened.runner());
         return opened.runner();
     }

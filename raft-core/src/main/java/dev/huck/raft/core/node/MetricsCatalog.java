@@ -153,6 +153,15 @@ public final class MetricsCatalog {
                     "disk_free_bytes",
                     "Free space on the disk of the node's directory.",
                     now -> now.count("disk_free_bytes")),
+            // backups
+            backupGauge("backup_age_seconds", "With backups, the age of the newest one in the folder."),
+            backupGauge("backup_interval_seconds", "With backups, the configured time between them."),
+            backupGauge(
+                    "backup_log_lag_seconds", "With backups, how long the oldest unarchived entry has been waiting."),
+            gauge(
+                    "backups_failing",
+                    "Whether this node fails to write backups or to archive the log.",
+                    now -> flag(now.health.hasFailed(Health.BACKUPS))),
             // health
             gauge(
                     "ready",
@@ -264,6 +273,14 @@ public final class MetricsCatalog {
 
     private static MetricDefinition gauge(String name, String help, ToDoubleFunction<MetricSources> value) {
         return new MetricDefinition(name, Metric.Type.GAUGE, help, now -> one(value.applyAsDouble(now)));
+    }
+
+    /** Defines a gauge that has no sample while its value is unknown. */
+    private static MetricDefinition backupGauge(String name, String help) {
+        return new MetricDefinition(name, Metric.Type.GAUGE, help, now -> {
+            long value = now.counts.getOrDefault(name, -1L);
+            return value < 0 ? List.of() : one((double) value);
+        });
     }
 
     private static MetricDefinition counter(String name, String help, String counted) {

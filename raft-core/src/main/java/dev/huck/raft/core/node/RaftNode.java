@@ -1,7 +1,5 @@
 package dev.huck.raft.core.node;
 
-import dev.huck.raft.core.server.machine.DiskStateKeeper;
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberReport;
@@ -23,6 +21,8 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.loop.RaftEventLoop;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +69,10 @@ public final class RaftNode extends AbstractNode {
             if (state != null && !environment.disk().list("").contains("node")) {
                 state.requireNoState();
             }
-            BackupRestorer.restoreIfRequested(environment, options, address, machines);
+            BackupRestorer.restoreIfRequested(
+                    environment,
+                    address,
+                    ClientServingComponents.restoreInput(environment, options, opened.transport, machines));
             opened.file = NodeFile.open(environment.disk());
             // The log is opened before anything is written, so that a missing log store leaves the directory unchanged.
             opened.log = StartupLogRecovery.open(environment, opened.file, options.durability());

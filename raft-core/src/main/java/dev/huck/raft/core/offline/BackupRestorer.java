@@ -1,10 +1,8 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
@@ -17,11 +15,13 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class BackupRestorer {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final String ORIGIN = "node.restored";
+    private static final String BOOTSTRAP_ORIGIN = "bootstrap";
     private static final int MAX_ORIGIN_BYTES = 200;
 
     private final NodeEnvironment environment;
@@ -59,31 +59,44 @@ public final class BackupRestorer {
      * Restores the backup that the options name, if they name one and the directory has no node yet.
      *
      * @param environment the node's environment, with the locked directory
-     * @param options the node's options
      * @param address at which others reach the node
-     * @param machines creates new state machines
+     * @param input the node's options and state machines
      * @throws HuckException.StartFailed if the directory has other data, or the backup can't be used
      * @throws IOException if the disk failed
      */
-    public static void restoreIfRequested(
-            NodeEnvironment environment, Options options, String address, MachineSource machines)
+    public static void restoreIfRequested(NodeEnvironment environment, String address, RestoreInput input)
             throws IOException {
+        Options options = input.options();
         Path path = options.restore().orElse(null);
         if (path == null) {
             return;
         }
         BackupRestorer restore = new BackupRestorer(environment, options, path);
         try (NodeFile node = NodeFile.open(environment.disk())) {
-            if (node.record() == null) {
-                restore.restoreInto(node, address, machines);
-            } else if (restore.origin().isEmpty()) {
+            NodeRecord record = node.record();
+            if (record == null && options.expect() > 0) {
+                // Only the node that is elected to create the cluster restores the backup, when it is opened again.
+                restore.writeOrigin(BOOTSTRAP_ORIGIN);
+            } else if (record != null && restore.origin().isEmpty()) {
                 throw restore.source.refused("the directory " + options.directory()
                         + " already has data: omit --restore to continue with it, or choose an empty directory");
-            } else {
+            } else if (record == null || isElectedFounder(environment.disk(), record)) {
+                input.restoreWith(file ->
+                        new BackupRestorer(environment, options, file).restoreInto(node, address, input.machines()));
+                if (record != null) {
+                    new BootstrapVoteFile(environment.disk(), record.storeId()).delete();
+                }
+            } else if (record.clusterId() != 0) {
                 // The backup file is not read again: it may have been replaced by a newer backup, or deleted.
                 LOG.info("a backup was restored here earlier; this node continues with its own data");
             }
         }
+    }
+
+    private static boolean isElectedFounder(Disk disk, NodeRecord record) throws IOException {
+        BootstrapVoteFile.BootstrapVote vote =
+                record.clusterId() == 0 ? new BootstrapVoteFile(disk, record.storeId()).read() : null;
+        return vote != null && vote.createsCluster();
     }
 
     private void restoreInto(NodeFile node, String address, MachineSource machines) throws IOException {
@@ -115,7 +128,7 @@ public final class BackupRestorer {
             }
             LOG.info(
                     "restored the backup {}: a new cluster with the data up to entry {} of the old one",
-                    source.path(),
+                    options.restore().orElseThrow(),
                     info.position().index());
         }
     }

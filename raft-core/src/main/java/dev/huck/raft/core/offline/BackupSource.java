@@ -7,6 +7,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import dev.huck.raft.core.server.machine.ReplicatedState;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
@@ -53,15 +54,32 @@ public record BackupSource(Path path) {
         } catch (CorruptSnapshotException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            LOG.debug("the machine can't read the backup", e);
-            throw refused("this program can't read it, so it may be of another program, or of a newer version of this"
-                    + " one (" + e + ")");
+            throw unreadable(e);
         }
+    }
+
+    /** Loads the backup into a state, to which archived entries are applied next. */
+    void loadForReplay(BackupFile backup, ReplicatedState state) {
+        try {
+            state.loadForReplay(backup, in -> loadMachine(in, state.machine()));
+        } catch (IOException | RuntimeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private HuckException unreadable(Exception cause) {
+        LOG.debug("the machine can't read the backup", cause);
+        return refused("this program can't read it, so it may be of another program, or of a newer version of this"
+                + " one (" + cause + ")");
     }
 
     /** Reads the content of a snapshot into a new state machine, and fails unless the state machine reads all of it. */
     public static void load(DataInput in, Machine machine) throws IOException {
         ReplicatedClientState.read(in);
+        loadMachine(in, machine);
+    }
+
+    private static void loadMachine(DataInput in, Machine machine) throws IOException {
         machine.restore(in);
         try {
             in.readByte();

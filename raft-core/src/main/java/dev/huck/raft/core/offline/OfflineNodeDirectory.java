@@ -10,6 +10,7 @@ import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.DirectoryLock;
 import dev.huck.raft.core.platform.jvm.IoErrors;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,10 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             }
             Path real = directory.toRealPath();
             if (!isNodeDirectory(real)) {
+                Optional<ArchiveFolder> archive = Files.isDirectory(real) ? ArchiveFolder.find(real) : Optional.empty();
+                if (archive.isPresent()) {
+                    return new OfflineArchiveInspector(archive.get());
+                }
                 Path above = real.getParent();
                 boolean within = above != null && isNodeDirectory(above);
                 throw new HuckException.StartFailed(

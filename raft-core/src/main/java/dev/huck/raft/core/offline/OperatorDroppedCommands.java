@@ -20,7 +20,7 @@ import java.util.List;
  */
 record OperatorDroppedCommands(long index, int ordinal, long last) {
     /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
-    private static final Command NO_OP = Command.of(SessionTag.ENGINE, "dropped");
+    static final Command NO_OP = Command.of(SessionTag.ENGINE, "dropped");
 
     /**
      * Finds the first command to drop in the log.

@@ -40,7 +40,7 @@ class CorePackageLayersTest {
     private static final List<String> ORDER = List.of(
             """
             model.cluster model.entry model.message
-            platform.env platform.storage platform.memory platform.jvm
+            platform.env platform.storage platform.memory platform.jvm platform.archive
             consensus consensus.invariant
             engine engine.reply
             server.acl server.catalog server.session server.machine server.divergence server.queue server.pubsub
@@ -48,7 +48,7 @@ class CorePackageLayersTest {
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
             replica.proposal replica.blocking replica.forwarding replica.loop
             offline
-            node"""
+            node.backup node"""
                     .split("\\s+"));
 
     private static final Set<Reference> references = new HashSet<>();

@@ -15,10 +15,10 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.testing.MemoryDisk;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
-import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,9 @@ class BackupRestorerTest {
 
     private void restore(Path backup) throws IOException {
         Options options = Options.builder().restore(backup).build();
-        BackupRestorer.restoreIfRequested(world, options, "host:1", MachineSource.inHeap(SingleNumberMachine::new));
+        MachineSource machines = MachineSource.inHeap(SingleNumberMachine::new);
+        BackupRestorer.restoreIfRequested(
+                world, "host:1", new RestoreInput(options, machines, machine -> command -> null));
     }
 
     @Test

@@ -59,6 +59,11 @@ public record ProcessResources(
     /** Closes the port and stops the monitors, once every group has stopped. The other threads keep running. */
     public void stop() {
         transport.close();
+        stopThreads();
+    }
+
+    /** Like {@link #stop}, but leaves the transport open. */
+    public void stopThreads() {
         if (heap != null) {
             heap.stop();
         }

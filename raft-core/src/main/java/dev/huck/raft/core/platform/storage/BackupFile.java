@@ -54,6 +54,11 @@ public final class BackupFile {
         return new BackupFile(file, SnapshotStore.info(in.header(), length, name));
     }
 
+    /** Describes a backup by its header, without verifying the rest of the file. */
+    public static SnapshotInfo readHeader(Disk.File file, String name) throws IOException {
+        return SnapshotStore.info(SnapshotHeader.decode(SnapshotHeader.read(file, name), name), file.length(), name);
+    }
+
     private static boolean isLineBreak(Disk.File file, long position) throws IOException {
         byte[] last = new byte[1];
         return position >= 0 && file.read(position, last, 0, 1) == 1 && (last[0] == '\n' || last[0] == '\r');

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEvent;
@@ -45,6 +46,12 @@ final class BootstrapNodeAdapter implements ClusterBootstrap.NodeCallbacks {
      */
     @Override
     public void createCluster(long cluster, byte[] first, Runnable then) {
+        if (group.host.options().restore().isPresent()) {
+            // A backup is restored before a node opens its log. The other nodes keep their promises meanwhile.
+            group.failed.accept(new HuckException.Stopped("RESTORING this node was elected to create the cluster: open"
+                    + " this node again, and it restores the backup"));
+            return;
+        }
         group.peers.setClusterId(cluster);
         group.mailbox.post((Runnable) () -> {
             if (group.raft.last().index() == 0) {

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -14,7 +13,6 @@ import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
-import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -198,21 +196,13 @@ final class EntryApplier {
                     awaitingReplay.keep(entry.index(), operations, completedCommands);
                     return;
                 }
-                afterInternalCommand(calls.command());
+                waker.afterInternalCommand(calls.command(), context);
                 times.pause();
             }
             state.commandApplied(entry.index(), context.nanos());
         }
         metrics.add("commands_applied", count);
         finishEntry(entry, context.nanos());
-    }
-
-    private void afterInternalCommand(Command command) throws StateMachineFault {
-        if (InternalLogCommands.isTick(command)) {
-            waker.expire(context);
-        } else if (InternalLogCommands.isUnblock(command)) {
-            waker.unblock(InternalLogCommands.targetOf(command), command.is(3, "error"), context);
-        }
     }
 
     private static boolean next(EntryCommandReader calls) throws StateMachineFault {

@@ -141,6 +141,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private boolean positionChanged;
 
     // The following fields are read by other threads.
+    private volatile Consumer<List<LogEntry>> commitListener = committed -> {};
     private volatile long appliedIndex;
 
     private volatile @Nullable NodeStatus startupStatus;
@@ -265,7 +266,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 new ApplyTimeAclChecker(state, shared.nodeCommands(), authenticator));
         WriteResponder writes = new WriteResponder(
                 commands, replyScheduler, reads, dispatcher, waiting, times, elementRestorer, deliveryAcks, keyTracker);
-        BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting, subscriptions);
+        BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting::unblock, subscriptions);
         ReplicatedStateListener listener = new StateChangeHandler();
         this.rebuilder = new StateMachineRebuilder(thread, inbox::post, state, executor, replicator, listener);
         this.stepPolicies = executor.policies();
@@ -589,6 +590,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void apply(List<LogEntry> committed, List<? extends ClientRequest @Nullable []> operations) {
+        commitListener.accept(committed);
         inbox.post(() -> {
             for (int i = 0; i < committed.size(); i++) {
                 entries.apply(committed.get(i), operations.get(i));
@@ -658,6 +660,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Whether all members support pub/sub messages, ticks, blocking commands and ACL users. Thread-safe. */
     public boolean allSupportBlocking() {
         return state.allSupportBlocking();
+    }
+
+    /** Sets the listener that gets committed entries on the engine's thread, some of them twice. It must not block. */
+    public void onCommitted(Consumer<List<LogEntry>> listener) {
+        commitListener = listener;
     }
 
     /** Runs a task in a batch of the state machine thread. Thread-safe. */

@@ -313,7 +313,7 @@ public final class BlockedClients {
     }
 
     /** Fails a blocked command, which has had no effect, because another client has sent {@code CLIENT UNBLOCK}. */
-    void unblock(CommandPosition waits) {
+    public void unblock(CommandPosition waits) {
         end(waits::equals, failing(UNBLOCKED));
     }
 

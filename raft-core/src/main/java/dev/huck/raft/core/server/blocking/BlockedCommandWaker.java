@@ -1,14 +1,17 @@
 package dev.huck.raft.core.server.blocking;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.WakeSignal;
 import dev.huck.raft.core.server.machine.BlockedCommand;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class BlockedCommandWaker {
     private final ReplicatedState state;
     private final BlockedCommandRetrier retrier;
-    private final BlockedClients blockedClients;
+    private final Consumer<CommandPosition> onUnblocked;
     private final SubscriptionRegistry subscriptions;
 
     /** Runs blocked commands again. */
@@ -36,11 +39,11 @@ public final class BlockedCommandWaker {
     public BlockedCommandWaker(
             ReplicatedState state,
             BlockedCommandRetrier retrier,
-            BlockedClients blockedClients,
+            Consumer<CommandPosition> onUnblocked,
             SubscriptionRegistry subscriptions) {
         this.state = state;
         this.retrier = retrier;
-        this.blockedClients = blockedClients;
+        this.onUnblocked = onUnblocked;
         this.subscriptions = subscriptions;
     }
 
@@ -77,7 +80,7 @@ public final class BlockedCommandWaker {
         BlockedCommand command = state.blockedCommands().get(id);
         if (command != null && withError) {
             state.blockedCommands().remove(id);
-            blockedClients.unblock(id);
+            onUnblocked.accept(id);
         } else if (command != null) {
             retrier.retry(command, context, false);
             processEffects(context);
@@ -96,6 +99,15 @@ public final class BlockedCommandWaker {
             retrier.retry(next, context, false);
             processEffects(context);
             next = state.blockedCommands().firstToExpire();
+        }
+    }
+
+    /** Ends the blocked commands that an internal command, which has just run, times out or unblocks. */
+    public void afterInternalCommand(Command command, AppliedWriteContext context) throws StateMachineFault {
+        if (InternalLogCommands.isTick(command)) {
+            expire(context);
+        } else if (InternalLogCommands.isUnblock(command)) {
+            unblock(InternalLogCommands.targetOf(command), command.is(3, "error"), context);
         }
     }
 }

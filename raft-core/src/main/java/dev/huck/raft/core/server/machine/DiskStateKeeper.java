@@ -224,6 +224,11 @@ public final class DiskStateKeeper {
         }
     }
 
+    /** Commits data that the next start must clear. */
+    void commitAsNoState() {
+        commit(NO_STATE);
+    }
+
     private void commit(CommitPoint point) {
         run("committed", () -> store.commit(point));
         committed = point;

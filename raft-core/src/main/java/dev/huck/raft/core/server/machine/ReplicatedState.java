@@ -4,8 +4,10 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
@@ -329,6 +331,46 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                     fresh,
                     new EngineState(info.position(), info.configuration(), info.stamp(), info.digest(), restored[0]));
             return;
+        }
+    }
+
+    /**
+     * Loads a backup into the empty state machine, in order to replay archived entries. Until the node restores the
+     * result, a state on disk is committed only as having no state, so a crash leaves nothing that a start would use.
+     *
+     * @param loader reads the backup's content, which follows the client state, into the state machine
+     */
+    public void loadForReplay(BackupFile backup, SnapshotStore.SnapshotRestorer loader) throws IOException {
+        SnapshotInfo info = backup.info();
+        backup.read(in -> {
+            ReplicatedClientState restored = ReplicatedClientState.read(in);
+            loader.restore(in);
+            install(
+                    machine,
+                    new EngineState(info.position(), info.configuration(), info.stamp(), info.digest(), restored));
+        });
+        flushReplay();
+    }
+
+    /** Ends the open transaction of a state on disk during a {@linkplain #loadForReplay replay}. */
+    public void flushReplay() {
+        DiskStateKeeper disk = machines.disk();
+        if (disk != null) {
+            disk.commitAsNoState();
+        }
+    }
+
+    /** Saves the result of a {@linkplain #loadForReplay replay} as a snapshot, on the calling thread. */
+    public SnapshotInfo saveReplay() throws IOException {
+        flushReplay();
+        Snapshot snapshot = machine.snapshot();
+        try {
+            return snapshots.save(position(), configuration, stamp, digest.value(), out -> {
+                clients.capture().writeTo(out);
+                snapshot.writeTo(out);
+            });
+        } finally {
+            snapshot.discard();
         }
     }
 

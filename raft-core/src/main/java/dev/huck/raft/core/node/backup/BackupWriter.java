@@ -1,0 +1,178 @@
+package dev.huck.raft.core.node.backup;
+
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.offline.ReadOnlyDisk;
+import dev.huck.raft.core.platform.archive.ArchiveFiles;
+import dev.huck.raft.core.platform.archive.ArchiveFolder;
+import dev.huck.raft.core.platform.archive.ArchiveRun;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a full backup when the newest one in the folder is too old, or is followed by a gap in the archived log. One
+ * thread calls {@link #writeIfDue}.
+ */
+final class BackupWriter {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final int CHUNK_BYTES = 1 << 20;
+    private static final long POLL_MILLIS = 100;
+
+    /** Followers wait longer by this part of the interval, so that a shared folder usually gets one backup. */
+    private static final int FOLLOWER_DELAY_DIVISOR = 4;
+
+    private final Path root;
+    private final long cluster;
+    private final Options options;
+    private final ClusterAdmin admin;
+    private final SnapshotStore snapshots;
+    private final BooleanSupplier isStopped;
+
+    private long checkedDiscontinuities;
+    private volatile @Nullable Instant newestTime;
+
+    BackupWriter(
+            Path root,
+            long cluster,
+            Options options,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            BooleanSupplier isStopped) {
+        this.root = root;
+        this.cluster = cluster;
+        this.options = options;
+        this.admin = admin;
+        this.snapshots = snapshots;
+        this.isStopped = isStopped;
+    }
+
+    /** Returns the age of the newest backup that was last seen in the folder. Thread-safe. */
+    Optional<Duration> age() {
+        return Optional.ofNullable(newestTime).map(time -> Duration.between(time, Instant.now()));
+    }
+
+    /** Writes a backup if one is due; {@code discontinuities} is that of the {@link LogArchiver}. */
+    void writeIfDue(long discontinuities) throws IOException {
+        ArchiveFolder archive = ArchiveFolder.list(ArchiveFolder.of(root, cluster));
+        ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
+        newestTime = newest == null
+                ? null
+                : Files.getLastModifiedTime(newest.file()).toInstant();
+        NodeStatus status = admin.status();
+        // A node that is cut off would make old data look like a new backup.
+        if (status.leader().isEmpty() || status.appliedIndex() < Math.max(1, newest == null ? 0 : newest.index())) {
+            return;
+        }
+        Duration interval = options.backupInterval();
+        Duration maxAge =
+                status.role() == Role.LEADER ? interval : interval.plus(interval.dividedBy(FOLLOWER_DELAY_DIVISOR));
+        long mustCover = 0;
+        if (newest != null && discontinuities != checkedDiscontinuities) {
+            mustCover = endOfLastGap(archive, newest.index());
+        }
+        boolean canCover = status.appliedIndex() >= mustCover;
+        if (mustCover > 0 && canCover) {
+            write(status.storeId(), mustCover);
+        } else if (age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true)) {
+            write(status.storeId(), 0);
+        }
+        if (canCover) {
+            checkedDiscontinuities = discontinuities;
+        }
+    }
+
+    /** Returns the last index after a backup that the archive lacks; 0 if the archive has no gap there. */
+    private static long endOfLastGap(ArchiveFolder archive, long backupIndex) throws IOException {
+        long missing = 0;
+        ArchiveRun run = ArchiveRun.read(archive, backupIndex + 1, entry -> true);
+        while (run.resumesAt() > 0) {
+            missing = run.resumesAt() - 1;
+            run = ArchiveRun.read(archive, run.resumesAt(), entry -> true);
+        }
+        return run.isBroken() ? run.next() : missing;
+    }
+
+    private void write(long writer, long mustCover) throws IOException {
+        Path folder = ArchiveFolder.of(root, cluster);
+        Path temporary = BackupRetention.temporaryFile(folder, writer);
+        if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
+            throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
+        }
+        long index;
+        try {
+            // The file is created first, so that an unusable folder costs no snapshot.
+            try (FileChannel channel = ArchiveFiles.create(temporary)) {
+                SnapshotInfo snapshot = takeSnapshot();
+                index = snapshot.position().index();
+                if (index < mustCover) {
+                    throw new IOException("the snapshot does not cover the gap in the archived log yet");
+                }
+                copy(snapshot, channel);
+            }
+            try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
+                BackupFile.check(copy, temporary.toString());
+            }
+            Path file = ArchiveFolder.backupFile(root, cluster, index);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            ArchiveFiles.syncParent(file);
+            LOG.info("wrote the backup {}", file);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        newestTime = Instant.now();
+        BackupRetention.apply(ArchiveFolder.list(folder), index, Instant.now(), options.backupRetention());
+    }
+
+    private SnapshotInfo takeSnapshot() throws IOException {
+        CompletableFuture<Long> taken = admin.snapshot().toCompletableFuture();
+        while (!taken.isDone()) {
+            checkRunning();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        if (taken.isCompletedExceptionally()) {
+            Throwable cause = taken.handle((index, failure) -> failure).join();
+            throw new IOException("no snapshot was taken: " + cause.getMessage(), cause);
+        }
+        SnapshotInfo snapshot = snapshots.newestWithData();
+        if (snapshot == null) {
+            throw new IOException("the snapshot was deleted before it could be copied: raise --snapshots-kept");
+        }
+        return snapshot;
+    }
+
+    private void copy(SnapshotInfo snapshot, FileChannel channel) throws IOException {
+        OutputStream out = Channels.newOutputStream(channel);
+        for (long at = 0; at < snapshot.length(); at += CHUNK_BYTES) {
+            checkRunning();
+            out.write(snapshots.read(snapshot, at, (int) Math.min(CHUNK_BYTES, snapshot.length() - at)));
+        }
+        channel.force(true);
+    }
+
+    private void checkRunning() throws IOException {
+        if (isStopped.getAsBoolean()) {
+            throw new IOException("the node is stopping");
+        }
+    }
+}
