@@ -36,6 +36,10 @@
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>service-http</artifactId>
+    </dependency>
     <!-- The next two dependencies are used only by bin/clone import and follow. -->
     <dependency>
       <groupId>com.moilioncircle</groupId>

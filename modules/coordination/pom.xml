@@ -85,6 +85,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>huck-client</artifactId>
           <scope>test</scope>

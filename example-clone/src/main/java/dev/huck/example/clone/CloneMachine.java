@@ -64,12 +64,14 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -267,6 +269,11 @@ public final class CloneMachine implements Machine {
     @Override
     public Map<String, Map<String, String>> info() {
         return InfoSections.of(database, eviction, scripts, redelivery, savedChanges);
+    }
+
+    @Override
+    public List<Metric> measurements() {
+        return KeyspaceMetrics.of(database);
     }
 
     @Override

@@ -36,6 +36,7 @@ class ClonePackageLayersTest {
             ".command.transaction",
             ".command.dump",
             ".migrate",
+            ".page",
             "");
 
     @Test

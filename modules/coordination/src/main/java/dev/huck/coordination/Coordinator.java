@@ -11,6 +11,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -162,9 +163,18 @@ public final class Coordinator implements Machine {
     }
 
     @Override
+    public List<Metric> measurements() {
+        return CoordinatorMetrics.of(infoFields());
+    }
+
+    @Override
     public Map<String, Map<String, String>> info() {
+        return Map.of("Coordination", infoFields());
+    }
+
+    private Map<String, String> infoFields() {
         Map<String, String> fields = new LinkedHashMap<>();
         features.forEach(feature -> fields.putAll(feature.info()));
-        return Map.of("Coordination", fields);
+        return fields;
     }
 }

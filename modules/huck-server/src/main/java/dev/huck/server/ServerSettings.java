@@ -140,6 +140,7 @@ final class ServerSettings {
         Options.Builder options = Options.builder();
         options.refusesHiddenCommands(true);
         server.defaults.accept(options);
+        options.programName(server.name);
         options.directory(defaultDirectory()).programVersion(server.version).joinsIfInvited(true);
         errors.collect(() -> options.address(address()));
         ifSet(Setting.ADVERTISE, value -> options.advertise(value.asCompleteAddress()));

@@ -3,6 +3,7 @@ package dev.huck.raft.api;
 import dev.huck.raft.api.internal.Redis;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -190,6 +191,16 @@ public interface Machine {
      */
     default Map<String, Map<String, String>> info() {
         return Map.of();
+    }
+
+    /**
+     * Returns the state machine's own metrics, such as its number of keys, for {@code /metrics}. Called on the state
+     * machine's thread for each request, so return stored values rather than computing them.
+     *
+     * @return metrics whose names differ from those of {@link Node#measurements}; none by default
+     */
+    default List<Metric> measurements() {
+        return List.of();
     }
 
     /**

@@ -18,6 +18,18 @@ public record Metric(String name, Type type, String help, List<Sample> samples) 
         samples = List.copyOf(samples);
     }
 
+    /**
+     * Creates a gauge that has one value and no labels.
+     *
+     * @param name the metric's name
+     * @param help a sentence that says what the value means
+     * @param value the current value
+     * @return the metric
+     */
+    public static Metric gauge(String name, String help, double value) {
+        return new Metric(name, Type.GAUGE, help, List.of(new Sample(Map.of(), value, List.of())));
+    }
+
     /** The type of a metric. No more types will be added. */
     public enum Type {
         /** A value that starts at 0 when the node starts and only increases; monitor its rate. */

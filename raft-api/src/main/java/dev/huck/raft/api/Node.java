@@ -108,6 +108,15 @@ public interface Node extends AutoCloseable {
     }
 
     /**
+     * Reads the {@linkplain Machine#measurements state machine's own metrics} between two commands.
+     *
+     * @return the metrics; none if the state machine is loading a snapshot, or stays busy for a second
+     */
+    default CompletionStage<List<Metric>> machineMeasurements() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
      * Whether this node can serve clients.
      *
      * @return the results of the node's local checks; no other node is asked

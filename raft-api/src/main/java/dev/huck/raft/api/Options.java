@@ -534,6 +534,11 @@ public final class Options {
         return values.backupRetention;
     }
 
+    /** @return the program's name, for the status page and the metric {@code huck_build_info}; none by default */
+    public Optional<String> programName() {
+        return Optional.ofNullable(values.programName);
+    }
+
     /** @return the program's version, for the command {@code VERSION}; default: Huck's */
     public Optional<String> programVersion() {
         return Optional.ofNullable(values.programVersion);
@@ -614,6 +619,7 @@ public final class Options {
         private @Nullable Path backupDirectory;
         private Duration backupInterval = Duration.ofHours(6);
         private Duration backupRetention = Duration.ofDays(7);
+        private @Nullable String programName;
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
 
@@ -679,6 +685,7 @@ public final class Options {
             this.backupDirectory = other.backupDirectory;
             this.backupInterval = other.backupInterval;
             this.backupRetention = other.backupRetention;
+            this.programName = other.programName;
             this.programVersion = other.programVersion;
             this.clock = other.clock;
         }
@@ -716,6 +723,12 @@ public final class Options {
         /** Sets {@link Options#backupRetention}. */
         public Builder backupRetention(Duration value) {
             this.backupRetention = value;
+            return this;
+        }
+
+        /** Sets {@link Options#programName}. */
+        public Builder programName(String value) {
+            this.programName = value;
             return this;
         }
 

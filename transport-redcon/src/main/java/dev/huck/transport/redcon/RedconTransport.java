@@ -231,6 +231,7 @@ final class RedconTransport implements Transport {
                 largeMessageExecutor,
                 new LogMessageRateLimiter(),
                 this::onPeerHeard);
+        protocols.forEach(protocol -> protocol.transportStarted(engine));
         port.config().setAutoRead(true);
     }
 
@@ -382,6 +383,7 @@ final class RedconTransport implements Transport {
     @Override
     public void stopClients() {
         clients.stop();
+        protocols.forEach(Protocol::transportClosed);
     }
 
     @Override

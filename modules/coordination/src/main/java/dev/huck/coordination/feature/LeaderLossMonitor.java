@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Ends the watches on a node that has lost contact with the majority. Otherwise their clients would assume that the
@@ -27,6 +28,9 @@ public final class LeaderLossMonitor {
 
     private static final Executor IN_A_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
+    /** The count is static, because watches outlive the state machine instance that a snapshot replaces. */
+    private static final AtomicInteger WATCHES_IN_PROCESS = new AtomicInteger();
+
     private final Set<Runnable> watches = new HashSet<>();
     private boolean isChecking;
     private int secondsWithoutLeader;
@@ -42,7 +46,9 @@ public final class LeaderLossMonitor {
      * @return an action that unregisters the watch
      */
     public synchronized Runnable add(Node node, Runnable end) {
-        watches.add(end);
+        if (watches.add(end)) {
+            WATCHES_IN_PROCESS.incrementAndGet();
+        }
         if (!isChecking) {
             isChecking = true;
             secondsWithoutLeader = 0;
@@ -52,7 +58,9 @@ public final class LeaderLossMonitor {
     }
 
     private synchronized void remove(Runnable end) {
-        watches.remove(end);
+        if (watches.remove(end)) {
+            WATCHES_IN_PROCESS.decrementAndGet();
+        }
     }
 
     /** Schedules the next check. Watches take their own locks, so they are ended outside this object's lock. */
@@ -74,7 +82,16 @@ public final class LeaderLossMonitor {
             return List.of();
         }
         List<Runnable> ended = List.copyOf(watches);
-        watches.clear();
+        ended.forEach(this::remove);
         return ended;
+    }
+
+    /**
+     * Returns the number of watches that all monitors have.
+     *
+     * @return the watches of all nodes in this process
+     */
+    public static int watchesInProcess() {
+        return WATCHES_IN_PROCESS.get();
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.coordination.http;
 
 import dev.huck.raft.api.Node;
+import dev.huck.service.http.DataBrowserResource;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.ResourceProvider;
 import dev.huck.service.http.Response;
@@ -27,6 +28,7 @@ public final class HttpResources implements ResourceProvider {
                         new KeysHttpResource(new ChangeStreamResource(new TreeChangeBroadcaster(node, scheduler))),
                 "/api/locks/*", new LocksHttpResource(scheduler),
                 "/api/sessions/*", new SessionsHttpResource(),
+                "/page/data/coordinator", new DataBrowserResource(new CoordinatorDataBrowser()),
                 "/api/info", new ClusterInfoHttpResource(),
                 "/api/openapi.json", openApi,
                 "/api/swagger.json", openApi,

@@ -117,6 +117,7 @@ public final class LockFeature implements CoordinatorFeature {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("sessions", Integer.toString(locks.sessions.all().size()));
         fields.put("locks", Integer.toString(locks.primitives.size()));
+        fields.put("lock_claims", Integer.toString(locks.claimCount()));
         fields.put("last_token", Long.toString(locks.lastToken));
         return fields;
     }

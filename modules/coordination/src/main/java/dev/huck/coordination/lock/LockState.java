@@ -351,4 +351,9 @@ final class LockState {
             setWaitDeadline(claim, claim.waitDeadline);
         }
     }
+
+    /** Returns the number of holders and waiters. */
+    int claimCount() {
+        return claims;
+    }
 }

@@ -114,4 +114,13 @@ public interface Request {
      * @return true if the request's user has that permission
      */
     boolean may(Command command);
+
+    /**
+     * Returns the user that the request names. Only a command or {@link #may} shows that the password is right.
+     *
+     * @return the name in the {@code Authorization} header; empty for the default user
+     */
+    default Optional<String> user() {
+        return Optional.empty();
+    }
 }

@@ -48,4 +48,15 @@ public interface Protocol {
      * @return the handler for the client's bytes, beginning with the first byte
      */
     ByteHandler connected(ByteConnection connection);
+
+    /**
+     * Called once, before the transport accepts its first client, so that the protocol can start background work. The
+     * node may still be loading its snapshot. Must not block.
+     *
+     * @param gateway the node that the transport serves
+     */
+    default void transportStarted(Gateway gateway) {}
+
+    /** Called once when the transport closes, even if it was never started. Ends the protocol's background work. */
+    default void transportClosed() {}
 }

@@ -175,8 +175,12 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        return new MetricsCatalog(host().metrics(), currentCluster(), clients().counters(), host().transport())
-                .read(health());
+        return new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
+    }
+
+    @Override
+    public CompletionStage<List<Metric>> machineMeasurements() {
+        return clients().machineMeasurements();
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
@@ -38,9 +39,11 @@ import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +57,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     private final MachineSource machines;
     private final SnapshotStore snapshots;
     private final Runnable shutdown;
+    private final MachineMetricsReader machineMetrics = new MachineMetricsReader();
     // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
     // node.
     private @Nullable ServerWiring wiring;
@@ -277,6 +281,10 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     /** Returns the statistics about clients. */
     public ClientCounters counters() {
         return context().counters();
+    }
+
+    CompletionStage<List<Metric>> machineMeasurements() {
+        return machineMetrics.read(runner(), context()::machine);
     }
 
     ReplicatedClientState replicatedClients() {

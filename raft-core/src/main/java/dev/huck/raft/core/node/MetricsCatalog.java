@@ -5,11 +5,14 @@ import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.server.command.BuiltInCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +189,11 @@ public final class MetricsCatalog {
                             .map(expiry -> one((double) expiry.getEpochSecond()))
                             .orElse(List.of())),
             // the process
+            new MetricDefinition(
+                    "build_info",
+                    Metric.Type.GAUGE,
+                    "Always 1. The labels name the program and its version, and the version of Huck.",
+                    now -> List.of(sample(buildLabels(now.options), 1))),
             gauge("heap_used_bytes", "Java heap in use, including garbage.", now -> {
                 Runtime runtime = Runtime.getRuntime();
                 return runtime.totalMemory() - runtime.freeMemory();
@@ -193,6 +201,7 @@ public final class MetricsCatalog {
             gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
                     .maxMemory()));
 
+    private final Options options;
     private final NodeMetrics metrics;
     private final ClusterAdmin cluster;
     private final ClientCounters clients;
@@ -204,6 +213,7 @@ public final class MetricsCatalog {
 
     /** The sources of all metric values, captured at one moment. */
     private record MetricSources(
+            Options options,
             NodeMetrics metrics,
             ClusterAdmin cluster,
             ClientCounters clients,
@@ -255,17 +265,18 @@ public final class MetricsCatalog {
         }
     }
 
-    public MetricsCatalog(NodeMetrics metrics, ClusterAdmin cluster, ClientCounters clients, Transport transport) {
-        this.metrics = metrics;
+    public MetricsCatalog(ProcessResources host, ClusterAdmin cluster, ClientCounters clients) {
+        this.options = host.options();
+        this.metrics = host.metrics();
         this.cluster = cluster;
         this.clients = clients;
-        this.transport = transport;
+        this.transport = host.transport();
     }
 
     /** Returns the current values of all metrics. Thread-safe. */
     public List<Metric> read(Health health) {
-        MetricSources now =
-                new MetricSources(metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), health);
+        MetricSources now = new MetricSources(
+                options, metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), health);
         return ALL.stream()
                 .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
                 .toList();
@@ -290,6 +301,14 @@ public final class MetricsCatalog {
 
     private static MetricDefinition histogram(String name, String help, Function<MetricSources, List<Sample>> samples) {
         return new MetricDefinition(name, Metric.Type.HISTOGRAM, help, samples);
+    }
+
+    private static Map<String, String> buildLabels(Options options) {
+        String huck = BuiltInCommands.version();
+        return Map.of(
+                "program", options.programName().orElse(""),
+                "version", options.programVersion().orElse(huck),
+                "huck_version", huck);
     }
 
     private static double flag(boolean value) {

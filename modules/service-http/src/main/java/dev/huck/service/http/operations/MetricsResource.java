@@ -16,11 +16,13 @@ final class MetricsResource implements Resource {
 
     @Override
     public CompletionStage<Response> answer(Request request) {
-        return CompletableFuture.completedFuture(
-                request.mayWatch()
-                        ? Response.of(
-                                200, TYPE, PrometheusFormatter.of(request.node().measurements()))
-                        : Response.error(DENIED));
+        if (!request.mayWatch()) {
+            return CompletableFuture.completedFuture(Response.error(DENIED));
+        }
+        String ofNode = PrometheusFormatter.of(request.node().measurements());
+        return request.node()
+                .machineMeasurements()
+                .thenApply(ofMachine -> Response.of(200, TYPE, ofNode + PrometheusFormatter.of(ofMachine)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,26 +52,14 @@ final class ClusterStatusResource implements Resource {
 
     @Override
     public CompletionStage<Response> answer(Request request) {
-        if (request.method().equals("OPTIONS")) {
-            // A browser sends this CORS preflight request before it sends a password to another member.
-            return respond(
-                    request,
-                    Response.empty(204)
-                            .with("access-control-allow-headers", "authorization")
-                            .with("access-control-max-age", "600"));
-        }
-        if (!request.mayWatch()) {
-            // WWW-Authenticate is omitted, so that the page shows its own login form and the browser shows no dialog.
-            return respond(request, Response.text(401, "this needs a user who may run INFO, and the password"));
+        Optional<Response> early = CorsPolicy.preflightOrRefusal(request);
+        if (early.isPresent()) {
+            return CompletableFuture.completedFuture(CorsPolicy.allow(request, early.get()));
         }
         List<MemberInfo> members = request.node().status().members();
         return reports.refresh(members)
                 .thenApply(refreshed ->
                         CorsPolicy.allow(request, Response.of(200, "application/json", statusJson(request))));
-    }
-
-    private static CompletionStage<Response> respond(Request request, Response response) {
-        return CompletableFuture.completedFuture(CorsPolicy.allow(request, response));
     }
 
     private String statusJson(Request request) {

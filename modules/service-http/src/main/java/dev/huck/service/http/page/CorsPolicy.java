@@ -3,6 +3,7 @@ package dev.huck.service.http.page;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Response;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -25,5 +26,19 @@ final class CorsPolicy {
         boolean isMember = request.node().status().members().stream()
                 .anyMatch(member -> of(member.address()).contains(origin));
         return isMember ? response.with("access-control-allow-origin", origin).with("vary", "origin") : response;
+    }
+
+    /** Returns the response to a preflight request or to a user who may not watch; empty for other requests. */
+    static Optional<Response> preflightOrRefusal(Request request) {
+        if (request.method().equals("OPTIONS")) {
+            // A browser sends this CORS preflight request before it sends a password to another member.
+            return Optional.of(Response.empty(204)
+                    .with("access-control-allow-headers", "authorization")
+                    .with("access-control-max-age", "600"));
+        }
+        // WWW-Authenticate is omitted, so that the page shows its own login form and the browser shows no dialog.
+        return request.mayWatch()
+                ? Optional.empty()
+                : Optional.of(Response.text(401, "this needs a user who may run INFO, and the password"));
     }
 }

@@ -31,6 +31,8 @@ final class StaticFileResource implements Resource {
         "/ring.js",
         "/members.js",
         "/history.js",
+        "/charts.js",
+        "/data.js",
         "/changes.js",
         "/words.js"
     };

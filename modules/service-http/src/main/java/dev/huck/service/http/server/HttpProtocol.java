@@ -2,10 +2,13 @@ package dev.huck.service.http.server;
 
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
+import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Protocol;
+import dev.huck.service.http.page.NodeHistoryResource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,8 @@ public final class HttpProtocol implements Protocol {
     private static final Pattern REQUEST_LINE = Pattern.compile(METHOD_AND_TARGET_START + "[^ ]* HTTP/1\\.[01]\r?");
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeHistoryResource history = new NodeHistoryResource();
 
     /** The routes of the transport's node; null until the first HTTP client connects. */
     private @Nullable HttpRouter resources;
@@ -44,6 +49,16 @@ public final class HttpProtocol implements Protocol {
     }
 
     @Override
+    public void transportStarted(Gateway gateway) {
+        history.start(gateway::node);
+    }
+
+    @Override
+    public void transportClosed() {
+        history.stop();
+    }
+
+    @Override
     public ByteHandler connected(ByteConnection connection) {
         return new HttpConnection(connection, resources(connection), REQUEST_TIMEOUT);
     }
@@ -51,7 +66,7 @@ public final class HttpProtocol implements Protocol {
     private synchronized HttpRouter resources(ByteConnection connection) {
         HttpRouter known = resources;
         if (known == null) {
-            known = HttpRouter.of(connection.node());
+            known = HttpRouter.of(connection.node(), Map.of(NodeHistoryResource.PATH, history));
             resources = known;
         }
         return known;

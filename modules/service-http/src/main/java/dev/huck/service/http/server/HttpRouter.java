@@ -40,8 +40,8 @@ final class HttpRouter {
     /**
      * Loads the resources of all providers. A provider that fails is logged, and the other providers are still served.
      */
-    static HttpRouter of(Node node) {
-        Map<String, Resource> all = new TreeMap<>();
+    static HttpRouter of(Node node, Map<String, Resource> builtIn) {
+        Map<String, Resource> all = new TreeMap<>(builtIn);
         for (ServiceLoader.Provider<ResourceProvider> each : providers()) {
             try {
                 each.get().open(node).forEach((path, resource) -> {

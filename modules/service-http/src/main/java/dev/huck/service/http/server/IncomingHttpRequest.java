@@ -195,4 +195,10 @@ final class IncomingHttpRequest implements Request {
         BasicCredentials credentials = BasicCredentials.of(head.headers().get(HttpHeaderNames.AUTHORIZATION));
         return connection.may(credentials.user(), credentials.password(), command);
     }
+
+    @Override
+    public Optional<String> user() {
+        BasicCredentials credentials = BasicCredentials.of(head.headers().get(HttpHeaderNames.AUTHORIZATION));
+        return Optional.of(credentials.user()).filter(name -> !name.isEmpty());
+    }
 }

@@ -1,25 +1,30 @@
 // Polls the cluster's status, more often during an election, and renders the result.
 
 import { listenToChanges, manage, showChanges } from './changes.js';
+import { showCharts } from './charts.js';
+import { forgetData, listenToData, offerData } from './data.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';
 import { showRing } from './ring.js';
-import { Denied, Source } from './source.js';
+import { Denied, Refused, Source } from './source.js';
 import { metricsOf, showSummary, mergeReports } from './summary.js';
 import { byId, clock, setText, shortener } from './words.js';
 
 const POLL_INTERVAL_MILLIS = 500;
 const ELECTION_POLL_INTERVAL_MILLIS = 100;
+const HISTORY_POLL_INTERVAL_MILLIS = 5000;
 
 const source = new Source();
 let timer = 0;
 let lastResponseTime = 0;
+let lastHistoryTime = 0;
 
 function show(state) {
   const cluster = mergeReports(state);
   const name = shortener(state.members.map((member) => member.address));
   const metrics = metricsOf(cluster);
   showSummary(cluster, metrics, name);
+  byId('cluster').classList.toggle('no-members', !state.members.length);
   showRing(cluster, name);
   showChanges(cluster);
   showMembers(cluster, metrics, source.mayChange?.size > 0, manage);
@@ -27,9 +32,26 @@ function show(state) {
   return cluster.leaderMember ? POLL_INTERVAL_MILLIS : ELECTION_POLL_INTERVAL_MILLIS;
 }
 
+async function pollHistory() {
+  if (Date.now() - lastHistoryTime < HISTORY_POLL_INTERVAL_MILLIS) return;
+  lastHistoryTime = Date.now();
+  const history = await source.history().catch(() => null);
+  byId('hour').hidden = !history;
+  if (!history) return;
+  const { program, version, huck_version: huck } = history;
+  setText(byId('program'), program ? (version === huck ? `Huck ${program}` : program) : 'Huck');
+  setText(byId('version'), version === huck ? version : `${version} on Huck ${huck}`);
+  showCharts(history);
+  await offerData(program);
+  if (byId('login').hidden) reveal('cluster');
+}
+
 function reveal(part) {
-  byId('cluster').hidden = part !== 'cluster';
+  const isData = part === 'cluster' && location.hash === '#data' && !byId('tabs').hidden;
+  byId('cluster').hidden = part !== 'cluster' || isData;
+  byId('data').hidden = !isData;
   byId('login').hidden = part !== 'login';
+  [...byId('tabs').children].forEach((tab, i) => (tab.ariaCurrent = i === Number(isData) ? 'page' : null));
 }
 
 function notice(text) {
@@ -47,6 +69,7 @@ async function poll() {
     lastResponseTime = Date.now();
     reveal('cluster');
     pause = show(state);
+    pollHistory();
     setText(byId('source'), `reported by ${state.node}`);
     notice(source.isHome ? '' : `${location.host} is not responding. Showing the status from ${state.node}.`);
     byId('leave').hidden = !source.authorization;
@@ -56,13 +79,16 @@ async function poll() {
       return;
     }
     source.isAnswered = false;
-    notice(lastResponseTime ? `No member is responding. Showing the status as of ${clock.format(lastResponseTime)}.` : `${location.host} is not responding.`);
+    if (problem instanceof Refused) notice(`The node refuses this page: ${problem.message}`);
+    else notice(lastResponseTime ? `No member is responding. Showing the status as of ${clock.format(lastResponseTime)}.` : `${location.host} is not responding.`);
   }
   if (!document.hidden) timer = setTimeout(poll, pause);
 }
 
 function askForPassword(refusal) {
   source.logout();
+  forgetData();
+  lastHistoryTime = 0;
   reveal('login');
   notice('');
   setText(byId('source'), location.host);
@@ -79,9 +105,12 @@ byId('login').addEventListener('submit', (event) => {
 });
 byId('leave').addEventListener('click', () => {
   source.logout();
+  forgetData();
   poll();
 });
 document.addEventListener('visibilitychange', () => document.hidden || poll());
+addEventListener('hashchange', () => byId('login').hidden && reveal('cluster'));
+listenToData(source);
 listenToChanges(source);
 listenToHistory(source);
 poll();

@@ -1,11 +1,12 @@
 // Fetches the cluster's status from the node that served the page, or from the other members if that node is down.
 
 const POLL_TIMEOUT_MILLIS = 2500;
+const DATA_TIMEOUT_MILLIS = 30_000;
 
 /** The user is not allowed to see the cluster's status. */
 export class Denied extends Error {}
 
-/** An administrative action was definitely not performed. */
+/** The node has refused a request, so an administrative action was definitely not performed. */
 export class Refused extends Error {}
 
 /** The URL of the node that served the page, with a proxy's path prefix and without a final slash. */
@@ -39,6 +40,7 @@ export class Source {
   /** Returns the cluster's status from the first member that responds. */
   async ask() {
     const others = this.members.map((address) => `${location.protocol}//${address}`);
+    let refusal = null;
     for (const origin of new Set([this.at, this.home, ...others])) {
       try {
         const state = await this.#askAt(origin);
@@ -46,9 +48,10 @@ export class Source {
         return state;
       } catch (problem) {
         if (problem instanceof Denied) throw problem;
+        if (problem instanceof Refused) refusal ??= problem;
       }
     }
-    throw new Error('no member is responding');
+    throw refusal ?? new Error('no member is responding');
   }
 
   async #askAt(origin) {
@@ -58,6 +61,7 @@ export class Source {
     const rights = this.mayChange === null && origin === this.home ? '&rights' : '';
     const response = await this.#fetch(`${origin}/page/cluster?after=${after}${rights}`, POLL_TIMEOUT_MILLIS);
     if (response.status === 401) throw new Denied(this.authorization ? await response.text() : '');
+    if (response.status === 403 || response.status === 421) throw new Refused((await response.text()).trim());
     if (!response.ok) throw new Error(response.statusText);
     const state = await response.json();
     this.at = origin;
@@ -82,6 +86,23 @@ export class Source {
     } finally {
       this.isProbingHome = false;
     }
+  }
+
+  /** Returns the program's name and the last hour's metrics, from the node that is being polled. */
+  async history() {
+    return this.#json(`${this.at}/page/history`, POLL_TIMEOUT_MILLIS);
+  }
+
+  /** Returns a page of the program's data from the node that served the page; null if the program shows no data. */
+  async data(program, query) {
+    return this.#json(`${this.home}/page/data/${encodeURIComponent(program)}?${new URLSearchParams(query)}`, DATA_TIMEOUT_MILLIS);
+  }
+
+  async #json(url, timeoutMillis) {
+    const response = await this.#fetch(url, timeoutMillis);
+    if (response.status === 404) return null;
+    if (!response.ok) throw new Refused((await response.text()).trim() || response.statusText);
+    return response.json();
   }
 
   /** Sends an administrative action to the node that served the page. Other members would refuse it as cross-origin. */

@@ -51,6 +51,25 @@ function headline(cluster, name) {
   return ['No leader', `${inTerm}, ${absent}. An election is about to begin.`];
 }
 
+/** Returns a warning if the cluster has a leader, but would lose its majority with one more voter. */
+function warning(cluster) {
+  if (!cluster.leaderMember) return '';
+  // While the members change, the old voters and the new voters each need a majority.
+  const oldVoters = cluster.members.filter((member) => !['learner', 'joining', 'incoming'].includes(member.voting));
+  for (const voters of [cluster.voters, oldVoters]) {
+    const working = voters.filter((member) => !member.isSilent && !member.recovering && !member.stopping && !isStarting(member));
+    const needed = Math.floor(voters.length / 2) + 1;
+    if (working.length > needed) continue;
+    const missing = voters.filter((member) => !working.includes(member)).map((member) => member.address);
+    return missing.length
+      ? `One more failure would stop the cluster: ${working.length} of ${voters.length} voters are working, and ${needed} are needed. Bring back ${missing.join(' or ')}.`
+      : `One failure would stop the cluster, because it has only ${plural(voters.length, 'voter')}. Three voters survive a failure.`;
+  }
+  return '';
+}
+
+const isStarting = (member) => member.snapshot_loading_size_bytes && !member.term;
+
 const samples = [];
 
 /** Returns the count and mean duration of one kind of operation between two samples. */
@@ -104,6 +123,9 @@ export function showSummary(cluster, metrics, name) {
   const [title, detail] = headline(cluster, name);
   setText(byId('headline'), title);
   setText(byId('detail'), detail);
+  const risk = warning(cluster);
+  setText(byId('warning'), risk);
+  byId('warning').hidden = !risk;
   byId('headline').className = cluster.leaderMember ? '' : 'open';
   document.title = `${title} – Huck`;
   showMetric('Commands per second', metrics.rate < 10 ? String(Math.round(metrics.rate * 10) / 10) : count(Math.round(metrics.rate)));

@@ -17,6 +17,13 @@ export function duration(nanos) {
   return millis < 1000 ? `${millis < 10 ? millis.toFixed(1) : Math.round(millis)} ms` : `${(millis / 1000).toFixed(1)} s`;
 }
 
+/** Formats a number of bytes with about three significant digits. */
+export function size(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  const scaled = bytes / 1024 ** power;
+  return `${power && scaled < 100 ? scaled.toFixed(1) : Math.round(scaled)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+
 /** Formats a longer duration in milliseconds as seconds, minutes, hours or days. */
 export function span(millis) {
   const seconds = Math.max(0, Math.round(millis / 1000));
@@ -54,9 +61,9 @@ export function setText(where, text) {
 /** Describes the snapshot that a node is loading or receiving; returns an empty string if there is none. */
 export function snapshotProgress(report) {
   for (const task of ['loading', 'receiving']) {
-    const size = report[`snapshot_${task}_size_bytes`];
+    const total = report[`snapshot_${task}_size_bytes`];
     const done = report[`snapshot_${task}_done_bytes`] ?? 0;
-    if (size) return `${task} a snapshot: ${Math.floor((100 * done) / size)}% of ${count(Math.ceil(size / 2 ** 20))} MiB`;
+    if (total) return `${task} a snapshot: ${Math.floor((100 * done) / total)}% of ${count(Math.ceil(total / 2 ** 20))} MiB`;
   }
   return '';
 }

@@ -36,6 +36,7 @@ class StatusPageBrowserTest {
     private Duration electionTimeout = Duration.ofSeconds(20);
 
     private final TestCluster cluster = TestCluster.of(3, NoOpMachine::new).options(each -> {
+        each.programName("shop").programVersion("1.2.3");
         each.backend("memory").id(nodeCount++ == 2 ? MARKUP : "node" + nodeCount);
         each.electionTimeoutMin(electionTimeout).electionTimeoutMax(electionTimeout.multipliedBy(2));
         if (!password.isEmpty()) {
@@ -118,6 +119,10 @@ class StatusPageBrowserTest {
         browser.awaitText("#headline", address(cluster.leader()) + " is the leader");
         browser.awaitText("#detail", "all 3 members are responding");
         browser.awaitText("#members", "this node");
+        browser.awaitText("header", "shop");
+        browser.awaitText("#version", "1.2.3 on Huck");
+        browser.awaitText("#charts figure:nth-child(3) b", "iB");
+        assertEquals("", browser.text("#warning"));
         assertEquals("3", browser.evaluate("document.querySelectorAll('#members tbody tr').length"));
         for (boolean isDark : new boolean[] {false, true}) {
             for (int width : new int[] {1200, 360}) {
@@ -128,7 +133,7 @@ class StatusPageBrowserTest {
         }
         String files = "[...performance.getEntries()].filter(each => each.name.startsWith('http'))";
         assertEquals("true", browser.evaluate(files + ".every(each => each.name.startsWith(location.origin))"));
-        int size = Integer.parseInt(browser.evaluate(files + ".filter(each => !each.name.includes('/page/cluster'))"
+        int size = Integer.parseInt(browser.evaluate(files + ".filter(each => each.initiatorType !== 'fetch')"
                 + ".reduce((sum, each) => sum + each.decodedBodySize, 0)"));
         assertTrue(size > 10_000 && size < MAX_PAGE_BYTES, "the page has " + size + " bytes");
         assertEquals(List.of(), browser.consoleErrors());
@@ -150,6 +155,28 @@ class StatusPageBrowserTest {
     }
 
     @Test
+    void dataIsShownAsTextPageByPageAndForgottenAtLogout() throws IOException {
+        password = "a long one";
+        start();
+        browser.open("http://" + address(cluster.leader()) + "/#data");
+        browser.awaitText("#login", "Password");
+        logIn("default", password);
+        browser.awaitText("#rows", TestDataBrowser.MARKUP + " on page 1");
+        browser.click("#next");
+        browser.awaitText("#rows", "on page 2");
+        browser.click("#rows button");
+        browser.awaitText("#rows", "content of " + TestDataBrowser.MARKUP);
+        assertEquals("0", browser.evaluate("document.querySelectorAll('main img').length"));
+        browser.click("#back");
+        browser.awaitText("#rows", "on page 2");
+
+        browser.click("#leave");
+        browser.awaitText("#login", "Password");
+        assertEquals("", browser.evaluate("document.querySelector('#rows').textContent"));
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    @Test
     void pageFailsOverToOtherMembersAndReportsWhenNoneResponds() throws IOException {
         electionTimeout = Duration.ofSeconds(1);
         start();
@@ -164,6 +191,7 @@ class StatusPageBrowserTest {
                 .contains(address(cluster.leader()) + " is the leader"));
         browser.awaitText("#detail", "not responding");
         browser.awaitText("#members", "is not responding");
+        browser.awaitText("#warning", "One more failure would stop the cluster: 2 of 3");
 
         cluster.killLeader();
         browser.awaitText("#headline", "No leader");

@@ -54,7 +54,7 @@ class HttpTest {
         assertFalse(text.contains("\r"));
         text.lines()
                 .forEach(line -> assertTrue(
-                        line.matches("# (HELP|TYPE) huck_.+|huck_[a-z_]+(\\{([a-z]+=\"[^\"]*\",?)+})? [-+0-9.EInf]+"),
+                        line.matches("# (HELP|TYPE) huck_.+|huck_[a-z_]+(\\{([a-z_]+=\"[^\"]*\",?)+})? [-+0-9.EInf]+"),
                         line));
     }
 

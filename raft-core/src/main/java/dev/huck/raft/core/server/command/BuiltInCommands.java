@@ -26,11 +26,13 @@ import dev.huck.raft.core.server.connection.BuiltInCommandTable;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.CommandLookup;
 import dev.huck.raft.core.server.machine.RecordingApplier;
+import java.lang.module.ModuleDescriptor;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -202,9 +204,13 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                                         command.name() + "|" + command.string(0).toLowerCase(Locale.ROOT))));
     }
 
-    private static String version() {
+    /** Returns the version of Huck. */
+    public static String version() {
         String version = BuiltInCommands.class.getPackage().getImplementationVersion();
-        return version == null ? "unknown" : version;
+        // A package on the module path has no version, but its module has.
+        return Optional.ofNullable(BuiltInCommands.class.getModule().getDescriptor())
+                .flatMap(ModuleDescriptor::rawVersion)
+                .orElse(version == null ? "unknown" : version);
     }
 
     /**

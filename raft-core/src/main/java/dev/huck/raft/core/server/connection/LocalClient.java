@@ -176,6 +176,8 @@ public final class LocalClient implements InternalClient {
         return submit(() -> {
             if (isProxy && command.name().equals("auth")) {
                 login(command);
+            } else if (isProxy && command.name().equals("select") && command.count() == 1) {
+                select(command);
             } else if (isProxy && command.name().equals("reset")) {
                 commands.reset();
                 commands.reply(sink -> sink.simple("RESET"));
@@ -196,6 +198,20 @@ public final class LocalClient implements InternalClient {
                 sink.ok();
             } else {
                 sink.error(error);
+            }
+        });
+    }
+
+    /** Database 0 needs no permission, because every client starts there and a connection may serve several users. */
+    private void select(Command command) {
+        String number = command.string(0);
+        String refusal = number.equals("0") ? null : commands.refusal(command);
+        boolean isSelected = refusal == null && number.matches("\\d{1,9}") && commands.select(Integer.parseInt(number));
+        commands.reply(sink -> {
+            if (isSelected) {
+                sink.ok();
+            } else {
+                sink.error(refusal == null ? "ERR DB index is out of range" : refusal);
             }
         });
     }

@@ -1,0 +1,25 @@
+package dev.huck.example.clone;
+
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.DatabaseContents;
+import dev.huck.raft.api.Metric;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Builds the metrics that the clone's state machine contributes to {@code /metrics}. */
+final class KeyspaceMetrics {
+    private KeyspaceMetrics() {}
+
+    static List<Metric> of(Database database) {
+        List<Metric.Sample> keys = new ArrayList<>();
+        for (int number = 0; number < Database.COUNT; number++) {
+            DatabaseContents contents = database.contents(number);
+            long size = contents == null ? 0 : contents.keys.size();
+            if (size > 0 || number == 0) {
+                keys.add(new Metric.Sample(Map.of("db", Integer.toString(number)), (double) size, List.of()));
+            }
+        }
+        return List.of(new Metric("huck_keys", Metric.Type.GAUGE, "Keys, by database.", keys));
+    }
+}

@@ -1,0 +1,43 @@
+package dev.huck.coordination.http;
+
+import dev.huck.raft.api.CommandException;
+import dev.huck.service.http.DataBrowser;
+import dev.huck.service.http.DataTable;
+import dev.huck.service.http.Request;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Shows the tree and the locks on the status page, by sending commands as the user of the page. */
+final class CoordinatorDataBrowser implements DataBrowser {
+    private static final String PREFIX_LABEL = "Paths that begin with";
+
+    /** The id of each view but the first is the command that lists its paths. */
+    private static final List<View> VIEWS = List.of(
+            new View("keys", "Keys", "At and below the path"),
+            new View("lock", "Locks", PREFIX_LABEL),
+            new View("election", "Elections", PREFIX_LABEL),
+            new View("semaphore", "Semaphores", PREFIX_LABEL),
+            new View("barrier", "Barriers", PREFIX_LABEL));
+
+    @Override
+    public CompletionStage<List<View>> views(Request request) {
+        return CompletableFuture.completedFuture(VIEWS);
+    }
+
+    @Override
+    public CompletionStage<DataTable> list(Request request, String view, String filter, String cursor) {
+        if (VIEWS.stream().noneMatch(each -> each.id().equals(view))) {
+            throw new CommandException("ERR there is no such view: reload the page");
+        }
+        String path = filter.startsWith("/") ? filter : "/" + filter;
+        return view.equals("keys")
+                ? new TreeTables(request.client()).list(path, cursor)
+                : LockTables.list(request.client(), view, path, cursor);
+    }
+
+    @Override
+    public CompletionStage<DataTable> open(Request request, String view, String item, String cursor) {
+        return new TreeTables(request.client()).open(item, cursor);
+    }
+}

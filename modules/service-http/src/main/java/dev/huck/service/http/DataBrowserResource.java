@@ -1,0 +1,91 @@
+package dev.huck.service.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Result;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Serves a {@link DataBrowser} to the status page. The requests and responses are private to that page. */
+public final class DataBrowserResource implements Resource {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final DataBrowser browser;
+
+    private interface Fields {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    /**
+     * Creates the resource.
+     *
+     * @param browser reads the program's data
+     */
+    public DataBrowserResource(DataBrowser browser) {
+        this.browser = browser;
+    }
+
+    @Override
+    public CompletionStage<Response> answer(Request request) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(this::read)
+                .exceptionally(DataBrowserResource::failure);
+    }
+
+    private CompletionStage<Response> read(Request request) {
+        String view = request.query("view").orElse("");
+        if (view.isEmpty()) {
+            return browser.views(request).thenApply(views -> response(json -> writeViews(json, views)));
+        }
+        String item = request.query("item").orElse("");
+        String cursor = request.query("cursor").orElse("");
+        CompletionStage<DataTable> page = item.isEmpty()
+                ? browser.list(request, view, request.query("filter").orElse(""), cursor)
+                : browser.open(request, view, item, cursor);
+        return page.thenApply(table -> response(table::write));
+    }
+
+    /** Converts a failure, which a {@link CompletionException} wraps, unless it is a fault of the browser. */
+    private static Response failure(Throwable thrown) {
+        Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
+        if (cause instanceof CommandException) {
+            return Response.error(Answer.of(new Result.Error(String.valueOf(cause.getMessage()))));
+        }
+        if (cause instanceof IllegalArgumentException) {
+            return Response.text(400, "the item or cursor is not one that this resource has returned");
+        }
+        throw new CompletionException(cause);
+    }
+
+    private static void writeViews(JsonGenerator json, List<DataBrowser.View> views) throws IOException {
+        json.writeArrayFieldStart("views");
+        for (DataBrowser.View view : views) {
+            json.writeStartObject();
+            json.writeStringField("id", view.id());
+            json.writeStringField("label", view.label());
+            json.writeStringField("filterLabel", view.filterLabel());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static Response response(Fields fields) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            json.writeStartObject();
+            fields.write(json);
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Response.of(200, "application/json", text.toString());
+    }
+}

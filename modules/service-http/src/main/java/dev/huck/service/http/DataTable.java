@@ -1,0 +1,139 @@
+package dev.huck.service.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** One page of a {@link DataBrowser}'s data. The status page shows every cell as plain text. Not thread-safe. */
+public final class DataTable {
+    /** The number of rows that a page should have. */
+    public static final int PAGE_ROWS = 50;
+
+    /** The number of bytes of a name or value that a row among many should show. */
+    public static final int CELL_BYTES = 256;
+
+    /** The number of bytes that a single value should show. */
+    public static final int VALUE_BYTES = 8 << 10;
+
+    private final List<String> columns;
+    private final List<Row> rows = new ArrayList<>();
+    private String note = "";
+    private String next = "";
+
+    private record Row(String item, List<String> cells) {}
+
+    /**
+     * Creates a table without rows.
+     *
+     * @param columns the headings of the columns
+     */
+    public DataTable(String... columns) {
+        this.columns = List.of(columns);
+    }
+
+    /**
+     * Adds a row.
+     *
+     * @param item what {@link DataBrowser#open} receives if the user opens the row; empty if the row can't be opened
+     * @param cells the text for each column
+     * @return this table
+     */
+    public DataTable row(String item, String... cells) {
+        rows.add(new Row(item, List.of(cells)));
+        return this;
+    }
+
+    /**
+     * Sets a sentence that is shown above the table.
+     *
+     * @param text the sentence
+     * @return this table
+     */
+    public DataTable note(String text) {
+        note = text;
+        return this;
+    }
+
+    /**
+     * Says that another page follows.
+     *
+     * @param cursor what the browser passes to get that page; empty if this page is the last
+     * @return this table
+     */
+    public DataTable next(String cursor) {
+        next = cursor;
+        return this;
+    }
+
+    /**
+     * Converts stored bytes to the text of a cell. Bytes that are not UTF-8, and invisible characters such as those
+     * that reverse the direction of text, become escapes such as {@code \x00}. A backslash is doubled.
+     *
+     * @param bytes a name or value
+     * @param maxBytes the number of bytes to show; a longer value ends with an ellipsis and its length
+     * @return the text
+     */
+    public static String text(byte[] bytes, int maxBytes) {
+        boolean isCut = bytes.length > maxBytes;
+        ByteBuffer in = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, maxBytes));
+        CharBuffer decoded = CharBuffer.allocate(in.remaining());
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        StringBuilder text = new StringBuilder();
+        CoderResult result;
+        do {
+            result = decoder.decode(in, decoded.clear(), !isCut);
+            decoded.flip().codePoints().forEach(each -> append(text, each));
+            for (int i = 0; result.isError() && i < result.length(); i++) {
+                appendByte(text, in.get());
+            }
+        } while (result.isError());
+        return isCut ? text + String.format(Locale.ROOT, "… (%,d bytes)", bytes.length) : text.toString();
+    }
+
+    private static void append(StringBuilder text, int character) {
+        int special = "\\\n\r\t".indexOf(character);
+        int type = Character.getType(character);
+        if (special >= 0) {
+            text.append('\\').append("\\nrt".charAt(special));
+        } else if (type == Character.CONTROL
+                || type == Character.FORMAT
+                || (Character.isSpaceChar(character) && character != ' ')) {
+            for (byte each : Character.toString(character).getBytes(StandardCharsets.UTF_8)) {
+                appendByte(text, each);
+            }
+        } else {
+            text.appendCodePoint(character);
+        }
+    }
+
+    private static void appendByte(StringBuilder text, byte value) {
+        text.append("\\x").append(Character.forDigit((value >> 4) & 15, 16));
+        text.append(Character.forDigit(value & 15, 16));
+    }
+
+    void write(JsonGenerator json) throws IOException {
+        json.writeStringField("note", note);
+        json.writeStringField("next", next);
+        writeStrings(json, "columns", columns);
+        json.writeArrayFieldStart("rows");
+        for (Row row : rows) {
+            json.writeStartObject();
+            json.writeStringField("item", row.item());
+            writeStrings(json, "cells", row.cells());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeStrings(JsonGenerator json, String name, List<String> values) throws IOException {
+        json.writeFieldName(name);
+        json.writeArray(values.toArray(String[]::new), 0, values.size());
+    }
+}
