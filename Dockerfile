@@ -2,13 +2,16 @@
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /huck
 COPY . .
-RUN mvn -B -ntp -pl modules/coordination -am -Pquick -Dmaven.test.skip=true package
+RUN mvn -B -ntp -pl modules/coordination,modules/huck-log -am -Pquick -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:17-jre
-RUN useradd --system --uid 7481 huck && install -d -o huck /data
+RUN useradd --system --uid 7481 huck && install -d -o huck /data /backups && ln -s /opt/huck-log/bin/huck-log /usr/local/bin/
 COPY --from=build /huck/bin/coordinator /opt/huck/bin/
 COPY --from=build /huck/bin/lib /opt/huck/bin/lib
 COPY --from=build /huck/modules/coordination/target/app/lib /opt/huck/lib
+COPY --from=build /huck/bin/huck-log /opt/huck-log/bin/
+COPY --from=build /huck/bin/lib /opt/huck-log/bin/lib
+COPY --from=build /huck/modules/huck-log/target/app /opt/huck-log
 COPY --from=build /huck/LICENSE /huck/NOTICE /opt/huck/
 COPY --from=build /huck/deploy/licenses /opt/huck/licenses
 USER huck

@@ -158,6 +158,32 @@ class DockerAndKubernetesFilesTest {
         assertTrue(settings.contains("\nadvertise huck-0.huck:7481 "), settings);
     }
 
+    @Test
+    void backupPatchSendsBackupsToTheSharedVolume() throws IOException {
+        Map<String, Object> patch = map(kubernetesFile("backup-patch.yaml").get("spec"));
+        Map<String, Object> container = container(patch);
+        assertEquals(container(statefulSetSpec()).get("name"), container.get("name"));
+        Map<String, Object> mount = map(list(container.get("volumeMounts")).get(0));
+        Map<String, Object> variable = map(list(container.get("env")).get(0));
+        String settings = settings(
+                List.of("--insecure"),
+                Map.of(String.valueOf(variable.get("name")), String.valueOf(variable.get("value"))));
+        assertTrue(settings.contains("\nbackup-dir " + mount.get("mountPath") + " "), settings);
+
+        Map<String, Object> claim = kubernetesFile("backup-claim.yaml");
+        assertEquals(List.of("ReadWriteMany"), map(claim.get("spec")).get("accessModes"));
+        Map<String, Object> pod = map(map(patch.get("template")).get("spec"));
+        Map<String, Object> volume = map(list(pod.get("volumes")).get(0));
+        assertEquals(mount.get("name"), volume.get("name"));
+        assertEquals(
+                map(claim.get("metadata")).get("name"),
+                map(volume.get("persistentVolumeClaim")).get("claimName"));
+    }
+
+    private static Map<String, Object> kubernetesFile(String name) throws IOException {
+        return map(new Yaml().load(Files.readString(PROJECT.resolve("deploy/kubernetes/" + name))));
+    }
+
     /** A node verifies the name by which it reaches another node, and a new pod reaches the others by {@code --join}. */
     @Test
     void certificateOfTheManualNamesTheJoinHostAndEveryPod() throws IOException {
