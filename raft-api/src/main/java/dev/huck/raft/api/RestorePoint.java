@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A point in a cluster's history. A restore includes the commands before the point; see {@link Options#restoreBefore}. */
+/** A point in a cluster's history, before which a restore ends; see {@link Options#restoreBefore}. */
 public sealed interface RestorePoint {
     /**
      * The point before the first command whose replicated time is this time or later.

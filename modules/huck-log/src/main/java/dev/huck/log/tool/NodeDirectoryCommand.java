@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 abstract class NodeDirectoryCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
-            description = "the directory of a stopped node, or a folder of backups. For info and verify also a backup file")
+            description = "a stopped node's directory, or a folder of backups. For info and verify also a backup file")
     private Path path = Path.of("");
 
     @Spec

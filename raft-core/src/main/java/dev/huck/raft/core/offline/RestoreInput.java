@@ -2,6 +2,7 @@ package dev.huck.raft.core.offline;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;

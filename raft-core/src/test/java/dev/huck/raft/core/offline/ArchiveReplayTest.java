@@ -90,7 +90,8 @@ class ArchiveReplayTest {
     private String replay(@Nullable String before) throws IOException {
         applied.setLength(0);
         try (SnapshotStore result = SnapshotStore.open(new MemoryDisk(), 1)) {
-            new ArchiveReplay(ArchiveFolder.find(root).orElseThrow(), before == null ? null : RestorePoint.parse(before))
+            RestorePoint point = before == null ? null : RestorePoint.parse(before);
+            new ArchiveReplay(ArchiveFolder.find(root).orElseThrow(), point)
                     .run(MachineSource.inHeap(RecordingMachine::new), machine -> command -> null, result);
         }
         return applied.toString();
