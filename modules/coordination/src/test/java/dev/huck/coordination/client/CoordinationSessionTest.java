@@ -133,16 +133,16 @@ class CoordinationSessionTest {
     }
 
     @Test
-    void lostRepliesNeitherAcquireTwiceNorPreventTheRelease() throws Exception {
+    void acquireWithALostReplyAndALostReleaseAreRepeated() throws Exception {
         try (LossyProxy proxy = new LossyProxy(NODE.node(0).address());
                 HuckClient unlucky = HuckClient.connect(proxy.address());
                 CoordinationSession owner = open(unlucky, state -> {})) {
             proxy.loseReplyTo("/lost");
             HeldLock lock = owner.lock("/lost");
             assertEquals(1, claims("/lost"));
-            proxy.loseReplyTo("/lost");
+            assertEquals(1, proxy.lostReplies());
+            proxy.loseCommand("/lost");
             lock.close();
-            assertEquals(2, proxy.lostReplies());
             assertEquals(0, claims("/lost"));
         }
     }

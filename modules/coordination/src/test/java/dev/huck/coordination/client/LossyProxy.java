@@ -9,12 +9,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A TCP proxy that loses replies or all traffic. It replaces the node's port in replies with its own. */
+/** A TCP proxy that loses a command, a reply or all traffic. It replaces the node's port in replies with its own. */
 final class LossyProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final String nodePort;
     private final AtomicInteger lostReplies = new AtomicInteger();
     private volatile @Nullable String word;
+    private volatile boolean losesCommand;
     private volatile boolean dropsAll;
 
     LossyProxy(String address) throws IOException {
@@ -45,6 +46,9 @@ final class LossyProxy implements AutoCloseable {
                     return;
                 } else if (!isReply && wanted != null && text.contains(wanted)) {
                     word = null;
+                    if (losesCommand) {
+                        return;
+                    }
                     losesReply.set(true);
                 }
                 if (!dropsAll) {
@@ -62,6 +66,13 @@ final class LossyProxy implements AutoCloseable {
 
     /** Closes the connection instead of forwarding the reply to the next command that contains this text. */
     void loseReplyTo(String text) {
+        losesCommand = false;
+        word = text;
+    }
+
+    /** Closes the connection instead of forwarding the next command that contains this text. */
+    void loseCommand(String text) {
+        losesCommand = true;
         word = text;
     }
 
