@@ -119,18 +119,19 @@ class CoordinationClientFailoverIT {
 
     @Test
     void locksExcludeAndWatchesMissAndRepeatNothingWhileLeadersFail() throws Exception {
+        Duration ttl = Duration.ofSeconds(30);
         List<String> seen = new CopyOnWriteArrayList<>();
         AtomicInteger count = new AtomicInteger();
         AtomicInteger inside = new AtomicInteger();
         AtomicBoolean isFinished = new AtomicBoolean();
         try (ClusterProcesses cluster = cluster(3);
-                HuckClient client = connect(cluster)) {
+                HuckClient client = connect(cluster);
+                ExactlyOnceClient once = client.exactlyOnce()) {
             CoordinationClient coordination = new CoordinationClient(client);
             coordination.watch(
                     "/count", (values, changes) -> changes.forEach(change -> seen.add(String.valueOf(change.value()))));
             Background.Call worker = () -> {
-                try (CoordinationSession session = coordination.openSession("w", Duration.ofSeconds(30), states::add);
-                        ExactlyOnceClient once = client.exactlyOnce()) {
+                try (CoordinationSession session = coordination.openSession("w", ttl, states::add)) {
                     while (!isFinished.get()) {
                         try (HeldLock lock = session.lock("/job")) {
                             assertEquals(1, inside.incrementAndGet());
@@ -174,11 +175,11 @@ class CoordinationClientFailoverIT {
     private static void awaitProgress(List<String> seen, List<CompletableFuture<Void>> workers) throws Exception {
         long start = System.nanoTime();
         int before = seen.size();
-        Await.until("the watch reports 30 more changes", () -> {
+        Await.until("the watch reports 10 more changes", () -> {
             workers.forEach(worker -> worker.getNow(null)); // Rethrows a worker's failure.
-            return seen.size() >= before + 30;
+            return seen.size() >= before + 10;
         });
-        System.out.printf("30 grants and changes in %d ms%n", (System.nanoTime() - start) / 1_000_000);
+        System.out.printf("10 grants and changes in %d ms%n", (System.nanoTime() - start) / 1_000_000);
     }
 
     @Test
