@@ -86,14 +86,17 @@ class KeyspaceBrowserTest {
         NODE.send("set", "large", "~".repeat(20_000)).orThrow();
         assertContains("\"20,000 bytes\",\"\",\"" + "~".repeat(80) + "…\"", get(DATA + "0&filter=large", ADMIN));
         List<String> parts = allPages(item("large"), "(~+)");
-        assertEquals(List.of(8_192, 8_192, 3_616), parts.stream().map(String::length).toList());
+        assertEquals(
+                List.of(8_192, 8_192, 3_616), parts.stream().map(String::length).toList());
         assertContains("400 the item or cursor", get(DATA + item("large") + "&cursor=x", ADMIN));
     }
 
     @Test
     void userSeesNeitherNamesNorValuesOutsideItsPatterns() throws IOException {
-        NODE.send("mset", "r:own", "mine", "r:foreign", "theirs", "r:drop", "hidden").orThrow();
-        NODE.send("acl", "setuser", "app", "on", ">pw", "~r:own", "%W~r:drop", "+@read").orThrow();
+        NODE.send("mset", "r:own", "mine", "r:foreign", "theirs", "r:drop", "hidden")
+                .orThrow();
+        NODE.send("acl", "setuser", "app", "on", ">pw", "~r:own", "%W~r:drop", "+@read")
+                .orThrow();
         NODE.send("acl", "log", "reset").orThrow();
         assertContains("mine", get(DATA + "0&filter=r:o", "app:pw"));
         assertContains("\"rows\":[]", get(DATA + "0&filter=r:f", "app:pw"));

@@ -57,7 +57,8 @@ class NoticeBoardTest {
                 Client client = node.client()) {
             NoticeBoard board = client.as(NoticeBoard.class);
             CompletableFuture<NoticeBoard.Notice> first = board.post("first").toCompletableFuture();
-            NoticeBoard.Notice second = board.post("second").toCompletableFuture().join();
+            NoticeBoard.Notice second =
+                    board.post("second").toCompletableFuture().join();
             assertEquals(2, second.number());
             assertTrue(first.join().posted().isBefore(second.posted()));
         }

@@ -13,8 +13,8 @@ public final class JsonServiceProxyFactory implements ServiceProxyFactory {
 
     @Override
     public <T> T create(Class<T> service, Client client, Duration timeout) {
-        InvocationHandler handler =
-                new ServiceInvocationHandler(service, ServiceInterface.of(service), new SessionPipeline(client, timeout));
+        InvocationHandler handler = new ServiceInvocationHandler(
+                service, ServiceInterface.of(service), new SessionPipeline(client, timeout));
         return service.cast(Proxy.newProxyInstance(service.getClassLoader(), new Class<?>[] {service}, handler));
     }
 }

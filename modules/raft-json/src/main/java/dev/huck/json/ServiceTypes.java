@@ -38,8 +38,8 @@ import java.util.UUID;
 final class ServiceTypes {
     private static final TypeFactory TYPES = TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
 
-    private static final Set<Class<?>> INTEGERS = Set.of(
-            long.class, Long.class, int.class, Integer.class, short.class, Short.class, byte.class, Byte.class);
+    private static final Set<Class<?>> INTEGERS =
+            Set.of(long.class, Long.class, int.class, Integer.class, short.class, Short.class, byte.class, Byte.class);
     private static final Set<Class<?>> OTHER_LITERALS = Set.of(
             boolean.class,
             Boolean.class,

@@ -54,7 +54,8 @@ final class SinceModule extends SimpleModule {
         if (field.getType().isPrimitive()) {
             return PRIMITIVE_DEFAULTS.contains(value);
         }
-        // A missing collection must come back empty, not null. A hash collection is written so that a restore replaces it.
+        // A missing collection must come back empty, not null. A hash collection is written so that a restore replaces
+        // it.
         boolean isEmpty = (value instanceof Collection<?> elements && elements.isEmpty())
                 || (value instanceof Map<?, ?> map && map.isEmpty());
         return isEmpty

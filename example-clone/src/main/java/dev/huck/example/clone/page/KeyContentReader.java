@@ -67,9 +67,10 @@ final class KeyContentReader {
     }
 
     private CompletionStage<String> preview() {
-        return client.send("getrange", key, 0, PREVIEW_BYTES).thenApply(start -> start.isError()
-                ? refusal(start)
-                : DataTable.text(bytes(start), PREVIEW_BYTES).replaceFirst("… \\(\\d+ bytes\\)$", "…"));
+        return client.send("getrange", key, 0, PREVIEW_BYTES)
+                .thenApply(start -> start.isError()
+                        ? refusal(start)
+                        : DataTable.text(bytes(start), PREVIEW_BYTES).replaceFirst("… \\(\\d+ bytes\\)$", "…"));
     }
 
     private static String refusal(Result error) {
@@ -150,7 +151,8 @@ final class KeyContentReader {
                                 .collect(Collectors.joining("  ", "", fields.size() > ROWS ? " …" : ""));
                         table.row("", cell(elements(entry).get(0)), text);
                     }
-                    return table.next(found.size() > ROWS ? cell(elements(found.get(ROWS)).get(0)) : "");
+                    return table.next(
+                            found.size() > ROWS ? cell(elements(found.get(ROWS)).get(0)) : "");
                 });
     }
 
@@ -169,7 +171,9 @@ final class KeyContentReader {
 
     private static List<Result> flatten(Result reply) {
         return reply.orThrow() instanceof Result.Array array
-                ? array.elements().stream().flatMap(each -> flatten(each).stream()).toList()
+                ? array.elements().stream()
+                        .flatMap(each -> flatten(each).stream())
+                        .toList()
                 : List.of(reply);
     }
 

@@ -97,7 +97,8 @@ final class KeyspaceBrowser implements DataBrowser {
         }
         return CompletableFuture.allOf(rows.toArray(new CompletableFuture<?>[0]))
                 .whenComplete((done, error) -> trusted.close())
-                .thenApply(done -> rows.stream().flatMap(row -> row.join().stream()).toList());
+                .thenApply(done ->
+                        rows.stream().flatMap(row -> row.join().stream()).toList());
     }
 
     private static CompletionStage<Optional<List<String>>> describe(Client client, byte[] key) {

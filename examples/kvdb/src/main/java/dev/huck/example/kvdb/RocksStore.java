@@ -160,7 +160,8 @@ final class RocksStore implements Closeable {
 
     private void writeEntries(org.rocksdb.Snapshot checkpoint, DataOutput out) throws IOException {
         try (ReadOptions captured = new ReadOptions();
-                RocksIterator entries = db.newIterator(captured.setSnapshot(checkpoint).setFillCache(false))) {
+                RocksIterator entries =
+                        db.newIterator(captured.setSnapshot(checkpoint).setFillCache(false))) {
             out.writeInt(SNAPSHOT_FORMAT);
             for (entries.seek(FIRST_KEY); entries.isValid(); entries.next()) {
                 out.writeBoolean(true);

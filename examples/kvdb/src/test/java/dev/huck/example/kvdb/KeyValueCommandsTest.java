@@ -33,7 +33,8 @@ class KeyValueCommandsTest {
         assertEquals("of user:1", CLUSTER.send("get", "user:1").asString());
         assertEquals(List.of("user:1", "user:2"), keys("user:*"));
         assertEquals(before + 3, CLUSTER.send("dbsize").asLong());
-        assertEquals(2, CLUSTER.send("del", "user:1", "user:1", "nobody", "users").asLong());
+        assertEquals(
+                2, CLUSTER.send("del", "user:1", "user:1", "nobody", "users").asLong());
         assertEquals(new Result.Nil(), CLUSTER.send("get", "user:1"));
         assertEquals(before + 1, CLUSTER.send("dbsize").asLong());
     }

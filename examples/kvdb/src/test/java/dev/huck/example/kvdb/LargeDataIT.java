@@ -76,8 +76,8 @@ class LargeDataIT {
         try (ClusterProcesses restored = new ClusterProcesses(folder.resolve("restored")).launcher("kvdb")) {
             restored.jvm(JVM_FLAGS);
             long start = System.nanoTime();
-            NodeProcess node = restored.prepare(
-                    Stream.concat(Stream.of(ENGINE), Stream.of("--restore", backup.toString()))
+            NodeProcess node =
+                    restored.prepare(Stream.concat(Stream.of(ENGINE), Stream.of("--restore", backup.toString()))
                             .toList());
             node.launch();
             while (!(node.result("DBSIZE") instanceof Result.Int)) {
@@ -132,7 +132,8 @@ class LargeDataIT {
         long start = System.nanoTime();
         node.start();
         Result last = new Result.Bulk(value(written.get() - 1));
-        Await.until("the last key", () -> node.result("GET", key(written.get() - 1)).equals(last));
+        Await.until(
+                "the last key", () -> node.result("GET", key(written.get() - 1)).equals(last));
         awaitKeys(node);
         double seconds = secondsSince(start);
         report("restarted after kill -9 in %.1f s", seconds);

@@ -59,8 +59,7 @@ class CoordinationClientFailoverIT {
     @Test
     void cutOffHolderStopsBeforeItsLockIsGivenAway() throws Exception {
         try (ClusterProcesses cluster = cluster(1);
-                LossyProxy proxy =
-                        new LossyProxy(cluster.awaitLeader().address());
+                LossyProxy proxy = new LossyProxy(cluster.awaitLeader().address());
                 HuckClient direct = connect(cluster);
                 HuckClient cutOff = HuckClient.connect(proxy.address());
                 CoordinationSession rival = new CoordinationClient(direct).openSession("rival", TTL, state -> {});
@@ -195,7 +194,9 @@ class CoordinationClientFailoverIT {
                         .start()
                         .waitFor());
         try (TestCluster node = TestCluster.of(1, Coordinator::new)
-                        .options(options -> options.password("a-long-password").tlsCert(certificate).tlsKey(key))
+                        .options(options -> options.password("a-long-password")
+                                .tlsCert(certificate)
+                                .tlsKey(key))
                         .start();
                 HuckClient client = HuckClient.builder()
                         .seed("rediss://a-long-password@" + node.node(0).address())

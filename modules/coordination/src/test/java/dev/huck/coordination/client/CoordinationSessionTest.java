@@ -64,7 +64,8 @@ class CoordinationSessionTest {
             return 0;
         }
         return lock.elements().stream()
-                .mapToInt(field -> field instanceof Result.Array list ? list.elements().size() : 0)
+                .mapToInt(field ->
+                        field instanceof Result.Array list ? list.elements().size() : 0)
                 .sum();
     }
 
@@ -194,7 +195,8 @@ class CoordinationSessionTest {
     void userNeedsRightsOnlyToItsOwnPaths() throws Exception {
         NODE.send("ACL", "SETUSER", "app", "on", ">secret", "~/app/*", "+@all", "-@admin", "-@dangerous", "-command")
                 .orThrow();
-        try (HuckClient user = HuckClient.connect("redis://app:secret@" + NODE.node(0).address());
+        try (HuckClient user =
+                        HuckClient.connect("redis://app:secret@" + NODE.node(0).address());
                 CoordinationSession own = open(user, state -> {})) {
             BlockingQueue<String> seen = new LinkedBlockingQueue<>();
             TreeWatch watch =
@@ -212,7 +214,8 @@ class CoordinationSessionTest {
             CommandException denied = assertThrows(CommandException.class, () -> own.lock("/other"));
             assertTrue(String.valueOf(denied.getMessage()).startsWith("NOPERM"), denied.getMessage());
         }
-        try (HuckClient wrong = HuckClient.connect("redis://app:typo@" + NODE.node(0).address())) {
+        try (HuckClient wrong =
+                HuckClient.connect("redis://app:typo@" + NODE.node(0).address())) {
             HuckException refused = assertThrows(HuckException.class, () -> open(wrong, state -> {}));
             assertTrue(String.valueOf(refused.getMessage()).startsWith("WRONGPASS"), refused.getMessage());
         }

@@ -71,7 +71,8 @@ class CoordinatorDataBrowserTest {
     }
 
     private static void acquire(String path, String label) {
-        String session = NODE.send("session", "open", "ttl", 3_600, "label", label).asString();
+        String session =
+                NODE.send("session", "open", "ttl", 3_600, "label", label).asString();
         NODE.send("lock", "acquire", path, "session", session, "queue").orThrow();
     }
 
@@ -106,7 +107,8 @@ class CoordinatorDataBrowserTest {
         NODE.send("blob", "put", "/app/open", "mine").orThrow();
         NODE.send("blob", "put", "/app/closed", "theirs").orThrow();
         acquire("/foreign", "other");
-        NODE.send("acl", "setuser", "app", "on", ">pw", "~/app", "~/app/open", "+@all").orThrow();
+        NODE.send("acl", "setuser", "app", "on", ">pw", "~/app", "~/app/open", "+@all")
+                .orThrow();
         String page = get(DATA + "keys&filter=/app", "app:pw");
         assertContains("mine", page);
         assertFalse(page.contains("theirs"), page);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.CoordinatorShell;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
-import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -59,7 +59,9 @@ class IdleWatcherTest {
             NODES.send("BLOB", "PUT", "/a/quiet", "1").orThrow();
 
             assertEquals("create", quiet.next("event: "));
-            assertEquals("/a/quiet", key(((Result.Array) afterPositions(follow)).elements().get(1)));
+            assertEquals(
+                    "/a/quiet",
+                    key(((Result.Array) afterPositions(follow)).elements().get(1)));
             assertEquals("/a/quiet", key(afterPositions(once)));
             // The deletion may leave the history before it is read, but it is never skipped silently.
             assertTrue(List.of("delete", "gone").contains(affected.next("event: ")));

@@ -69,7 +69,8 @@ class LargeDirectoryTest {
         }
         Result page = NODE.send("KEY", "GET", "/heavy", "CHILDREN", "COUNT", 100);
         assertEquals("/heavy/4", ReplyFields.of(page).text("next"));
-        assertFalse(ReplyFields.of(NODE.send("KEY", "GET", "/heavy", "CHILDREN")).has("next"));
+        assertFalse(
+                ReplyFields.of(NODE.send("KEY", "GET", "/heavy", "CHILDREN")).has("next"));
     }
 
     @ParameterizedTest

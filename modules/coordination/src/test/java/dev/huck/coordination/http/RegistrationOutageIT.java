@@ -34,8 +34,9 @@ class RegistrationOutageIT {
 
     @Test
     void serviceStaysRegisteredThroughALostQuorumAndIsGoneAfterItIsKilled() throws Exception {
-        try (ClusterProcesses cluster =
-                ClusterProcesses.withStableLeader(folder).launcher("coordinator").grow(3)) {
+        try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder)
+                .launcher("coordinator")
+                .grow(3)) {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess survivor = cluster.others(leader).get(0);
             String api = "http://" + survivor.address() + "/api";

@@ -83,7 +83,8 @@ final class DiskStateLogAppender extends GrpcLogAppender {
     private static InstallSnapshotRequestProto moveInto(byte[] buffer, InstallSnapshotRequestProto request) {
         FileChunkProto chunk = request.getSnapshotChunk().getFileChunks(0);
         chunk.getData().copyTo(buffer, 0);
-        ByteString data = UnsafeByteOperations.unsafeWrap(buffer, 0, chunk.getData().size());
+        ByteString data =
+                UnsafeByteOperations.unsafeWrap(buffer, 0, chunk.getData().size());
         return request.toBuilder()
                 .setSnapshotChunk(request.getSnapshotChunk().toBuilder()
                         .setFileChunks(0, chunk.toBuilder().setData(data)))

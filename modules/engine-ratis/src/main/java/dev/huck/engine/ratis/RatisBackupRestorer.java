@@ -1,6 +1,5 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogPosition;
@@ -11,6 +10,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Starts a new cluster from a backup written by either engine. The backup becomes the node's first snapshot, with term
@@ -72,8 +71,7 @@ final class RatisBackupRestorer {
      * Returns the first command to apply after a backup was restored; empty if this node's newest snapshot is not a
      * restored backup.
      */
-    static Optional<Command> firstCommand(SnapshotStore snapshots, MachineSource machines)
-            throws IOException {
+    static Optional<Command> firstCommand(SnapshotStore snapshots, MachineSource machines) throws IOException {
         SnapshotInfo newest = snapshots.newest();
         if (newest == null || newest.position().term() != 0) {
             return Optional.empty();

@@ -120,13 +120,15 @@ class RatisDiskStateTest {
     void logIsPurgedWithoutASnapshotAndARestartKeepsTheSessions() throws Exception {
         Node node = open("a");
         long session = ask(node, "RAFT", "SESSION", "OPEN").asLong();
-        assertEquals(1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
+        assertEquals(
+                1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
         fill(node).close();
         assertEquals(0, newestMachine().calls("snapshot"));
         assertTrue(segments("a").size() < WRITES / 8, segments("a").toString());
 
         node = open("a");
-        assertEquals(1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
+        assertEquals(
+                1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
         assertEquals(WRITES + 1, ask(node, "get").asLong());
         assertTrue(newestMachine().calls("incr") <= 8);
         assertEquals(0, newestMachine().calls("restore"));
@@ -161,9 +163,9 @@ class RatisDiskStateTest {
         Node follower = joinAsLearner("b", leader);
         assertEquals(1, ask(follower, "incr").asLong());
         follower.close();
-        Await.until("the follower's silence", () -> ask(leader, "CLUSTER", "NODES")
-                .asString()
-                .contains("fail"));
+        Await.until(
+                "the follower's silence",
+                () -> ask(leader, "CLUSTER", "NODES").asString().contains("fail"));
         fill(leader);
         assertEquals(0, source.calls("snapshot"));
 
@@ -229,7 +231,9 @@ class RatisDiskStateTest {
         Node leader = open("a");
         assertEquals(1, ask(leader, "incr").asLong());
         Node unused = start("b", options -> options.joinsIfInvited(true));
-        Await.until("a commit", () -> !ask(unused, "get").isError() && newestMachine().calls("commit") > 1);
+        Await.until(
+                "a commit",
+                () -> !ask(unused, "get").isError() && newestMachine().calls("commit") > 1);
 
         CompletableFuture<?> added = leader.changeMembers(
                         MembershipChange.builder().addVoter(unused.address()).build())

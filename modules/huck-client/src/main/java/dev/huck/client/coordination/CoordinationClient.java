@@ -95,7 +95,8 @@ public final class CoordinationClient {
         // With WAIT, the command of an interrupted caller soon frees its connection.
         Command observe = Command.of("ELECTION", "OBSERVE", path, afterToken, "WAIT", 4);
         while (true) {
-            Result reply = Replies.await(client.ask(Duration.ofSeconds(10), observe)).result();
+            Result reply =
+                    Replies.await(client.ask(Duration.ofSeconds(10), observe)).result();
             if (client.isClosed()) {
                 throw new HuckException.Stopped("the client is closed");
             } else if (Replies.isTemporaryError(reply)) {

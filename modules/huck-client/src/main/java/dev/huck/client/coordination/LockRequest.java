@@ -82,7 +82,8 @@ final class LockRequest {
                 } else if (reply instanceof Result.Nil && isLimited) {
                     mustWithdraw = false;
                     return Optional.empty();
-                } else if (reply instanceof Result.Nil || Replies.errorCode(reply).equals("OVER")) {
+                } else if (reply instanceof Result.Nil
+                        || Replies.errorCode(reply).equals("OVER")) {
                     // The request has timed out unnoticed, or was overtaken by many later ones. It holds nothing.
                     number = numbers.getAsLong();
                 } else if (Replies.isTemporaryError(reply)) {

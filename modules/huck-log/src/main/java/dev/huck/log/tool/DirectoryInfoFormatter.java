@@ -16,7 +16,8 @@ final class DirectoryInfoFormatter {
 
     static List<String> lines(DirectoryInfo info) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
-        boolean isArchive = info.log().filter(log -> log.backend().equals("archive")).isPresent();
+        boolean isArchive =
+                info.log().filter(log -> log.backend().equals("archive")).isPresent();
         if (Files.isRegularFile(info.directory()) || isArchive) {
             text.line("backup", info.directory().toString());
             info.log().ifPresent(text::log);

@@ -21,8 +21,9 @@ class DefaultLogConfiguratorTest {
     void programWithoutAConfigurationGetsNoDebugOutput() throws Exception {
         new ContextInitializer(loggers).autoConfig();
         assertEquals(Level.INFO, loggers.getLogger("io.netty").getEffectiveLevel());
-        assertTrue(
-                loggers.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().hasNext());
+        assertTrue(loggers.getLogger(Logger.ROOT_LOGGER_NAME)
+                .iteratorForAppenders()
+                .hasNext());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -14,12 +13,12 @@ import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The empty file {@code node.forced}, which makes the first start after {@link ForceNewCluster} append the command of
@@ -65,7 +64,8 @@ public final class ForcedClusterMarker {
         SnapshotInfo newest = snapshots.newest();
         if (forced != null && newest != null && newest.position().index() >= forced.index()) {
             throw new HuckException.StartFailed(
-                    "ERR the state on disk has entries up to " + newest.position().index()
+                    "ERR the state on disk has entries up to "
+                            + newest.position().index()
                             + ", which is more than the log had: run huck-log force-config once more",
                     null);
         }

@@ -64,9 +64,10 @@ public record RestoreInput(
                 SnapshotStore result = SnapshotStore.open(disk, 1)) {
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
-            return scratch.resolve(new ArchiveReplay(archive, options.restoreBefore().orElse(null))
-                    .run(machines, nodeCommands, result)
-                    .name());
+            return scratch.resolve(
+                    new ArchiveReplay(archive, options.restoreBefore().orElse(null))
+                            .run(machines, nodeCommands, result)
+                            .name());
         } catch (IOException e) {
             throw new BackupSource(path).refused(IoErrors.describe(e));
         }

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.testing;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
@@ -36,6 +35,7 @@ import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -155,7 +155,8 @@ public final class CommandProcessingFixture {
         Supplier<Machine> machineOrDefault = machine == null ? () -> new FaultyCounterMachine(() -> broken) : machine;
         PeerMessenger peers = new PeerMessenger(
                 1, new DataDirectoryIncarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new NodeMetrics());
-        wiring = new ServerWiring(host, MachineSource.inHeap(machineOrDefault), snapshots, loop, loop, peers, builtIns, counters);
+        wiring = new ServerWiring(
+                host, MachineSource.inHeap(machineOrDefault), snapshots, loop, loop, peers, builtIns, counters);
         context = wiring.context();
         machines = wiring.runner();
     }

@@ -38,7 +38,8 @@ class PointInTimeRestoreIT {
     Path folder;
 
     private ProgramResult huckLog(Object... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(RepositoryPaths.bin("huck-log").toString()));
+        List<String> command =
+                new ArrayList<>(List.of(RepositoryPaths.bin("huck-log").toString()));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
         return ProgramResult.of(folder, command);
     }
@@ -242,9 +243,8 @@ class PointInTimeRestoreIT {
             node.result("EVAL", asksNode, 1, "permitted").orThrow();
             try (RespTestClient blocked = new RespTestClient(node.port())) {
                 blocked.send("BLPOP", "second:in", 0);
-                Await.until(
-                        "the client is blocked",
-                        () -> "1".equals(node.info("raft").get("raft_waiting_commands")));
+                Await.until("the client is blocked", () -> "1"
+                        .equals(node.info("raft").get("raft_waiting_commands")));
                 node.kill();
             }
             node.start().askWithRetry("SET", "restarted", "1");
@@ -286,7 +286,8 @@ class PointInTimeRestoreIT {
                 node.result("SET", "large", "x".repeat(100_000)).orThrow(); // This overflows the archive's queue.
             }
             Files.move(away, backups);
-            Await.until("a backup follows the gap", () -> files(backups, ".backup").size() == 2);
+            Await.until(
+                    "a backup follows the gap", () -> files(backups, ".backup").size() == 2);
             Await.until("backups work again", () -> readiness(node).contains("[+] backups"));
             assertTrue(huckLog("verify", backups).out().contains("missing"));
             assertRefused(backups, "10", "are missing");

@@ -108,7 +108,8 @@ class DiskStateTest {
     void restartReplaysOnlyTheEntriesAfterTheLastCommitAndKeepsTheSessions() throws Exception {
         Node node = open("a");
         long session = ask(node, "RAFT", "SESSION", "OPEN").asLong();
-        assertEquals(1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
+        assertEquals(
+                1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
         for (int i = 0; i < WRITES; i++) {
             ask(node, "incr", PADDING).orThrow();
         }
@@ -117,9 +118,12 @@ class DiskStateTest {
         assertEquals(List.of(1, 1, 0), List.of(first.calls("open"), first.calls("close"), first.calls("snapshot")));
 
         node = open("a");
-        assertEquals(1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
+        assertEquals(
+                1, ask(node, "RAFT", "SESSION", "DO", session, 1, 1, "incr").asLong());
         assertEquals(WRITES + 1, ask(node, "get").asLong());
-        assertTrue(newestMachine().calls("incr") <= 8, "replayed " + newestMachine().calls("incr"));
+        assertTrue(
+                newestMachine().calls("incr") <= 8,
+                "replayed " + newestMachine().calls("incr"));
         assertEquals(0, newestMachine().calls("restore"));
         assertEquals(2, machines.size());
     }
@@ -251,6 +255,7 @@ class DiskStateTest {
         openAndFill("a").close();
         assertContains(
                 "keeps its state on disk",
-                assertThrows(HuckException.class, () -> Node.open(options("a").build(), TicketCounterMachine::machine)));
+                assertThrows(
+                        HuckException.class, () -> Node.open(options("a").build(), TicketCounterMachine::machine)));
     }
 }

@@ -31,7 +31,8 @@ public record SessionKeyIndex(TreePMap<UUID, TreePSet<String>> bySession) {
             changed = left.isEmpty() ? changed.minus(from) : changed.plus(from, left);
         }
         if (to != null) {
-            changed = changed.plus(to, changed.getOrDefault(to, TreePSet.empty()).plus(path));
+            changed =
+                    changed.plus(to, changed.getOrDefault(to, TreePSet.empty()).plus(path));
         }
         return new SessionKeyIndex(changed);
     }

@@ -33,7 +33,8 @@ final class BackupRetention {
      * @param verifiedIndex the index of a backup that was just verified, which is kept in any case
      */
     static void apply(ArchiveFolder archive, long verifiedIndex, Instant now, Duration retention) throws IOException {
-        long oldestKept = archive.backups().isEmpty() ? 0 : archive.backups().get(0).index();
+        long oldestKept =
+                archive.backups().isEmpty() ? 0 : archive.backups().get(0).index();
         for (ArchiveFolder.Backup backup : archive.backups()) {
             if (backup.index() > verifiedIndex || !isOlder(backup.file(), now.minus(retention))) {
                 break;

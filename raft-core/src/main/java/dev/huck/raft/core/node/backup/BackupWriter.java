@@ -76,9 +76,8 @@ final class BackupWriter {
     void writeIfDue(long discontinuities) throws IOException {
         ArchiveFolder archive = ArchiveFolder.list(ArchiveFolder.of(root, cluster));
         ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
-        newestTime = newest == null
-                ? null
-                : Files.getLastModifiedTime(newest.file()).toInstant();
+        newestTime =
+                newest == null ? null : Files.getLastModifiedTime(newest.file()).toInstant();
         NodeStatus status = admin.status();
         // A node that is cut off would make old data look like a new backup.
         if (status.leader().isEmpty() || status.appliedIndex() < Math.max(1, newest == null ? 0 : newest.index())) {

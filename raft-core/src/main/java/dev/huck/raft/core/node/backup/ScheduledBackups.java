@@ -62,9 +62,8 @@ public final class ScheduledBackups {
         NodeMetrics metrics = host.metrics();
         metrics.addGauge(
                 "backup_interval_seconds", () -> options.backupInterval().toSeconds());
-        metrics.addGauge(
-                "backup_age_seconds",
-                () -> age().map(age -> Math.max(0, age.toSeconds())).orElse(-1L));
+        metrics.addGauge("backup_age_seconds", () -> age().map(age -> Math.max(0, age.toSeconds()))
+                .orElse(-1L));
         metrics.addGauge("backup_log_lag_seconds", () -> TimeUnit.NANOSECONDS.toSeconds(lagNanos()));
     }
 
@@ -181,7 +180,8 @@ public final class ScheduledBackups {
         String detail =
                 age.map(each -> "the newest is " + each.toSeconds() + " s old").orElse("there is none yet");
         Duration waited = age.orElse(Duration.ofNanos(System.nanoTime() - startedAt));
-        boolean isOverdue = waited.compareTo(options.backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
+        boolean isOverdue =
+                waited.compareTo(options.backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
         return new Health.Check(Health.BACKUPS, failure == null && !isOverdue, failure == null ? detail : failure);
     }
 }

@@ -25,8 +25,7 @@ import java.util.stream.Stream;
  * @param segments the log segments of all nodes, by ascending first index
  */
 public record ArchiveFolder(Path path, List<Backup> backups, List<ArchiveSegment> segments) {
-    private static final Pattern NAME =
-            Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
 
     /**
      * A full backup.

@@ -49,7 +49,8 @@ public final class BackupFile {
         in.verifyRest();
         if (in.header().isMarker()) {
             throw new CorruptSnapshotException(
-                    name, "it only marks a commit of a state on disk, and has no data; RAFT SNAPSHOT NOW writes a backup");
+                    name,
+                    "it only marks a commit of a state on disk, and has no data; RAFT SNAPSHOT NOW writes a backup");
         }
         return new BackupFile(file, SnapshotStore.info(in.header(), length, name));
     }

@@ -72,8 +72,8 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
             throw new CorruptSnapshotException(name, "wrong checksum of its header");
         }
         if (format != FORMAT && format != MARKER_FORMAT) {
-            throw new IOException(
-                    "snapshot file " + name + " has format " + format + "; this version of Huck reads up to " + MARKER_FORMAT);
+            throw new IOException("snapshot file " + name + " has format " + format
+                    + "; this version of Huck reads up to " + MARKER_FORMAT);
         }
         return whole;
     }

@@ -245,7 +245,13 @@ public final class SnapshotStore implements AutoCloseable {
 
     static SnapshotInfo info(SnapshotHeader header, long length, String name) {
         return new SnapshotInfo(
-                header.position(), header.configuration(), header.stamp(), length, name, header.digest(), header.isMarker());
+                header.position(),
+                header.configuration(),
+                header.stamp(),
+                length,
+                name,
+                header.digest(),
+                header.isMarker());
     }
 
     static String name(LogPosition position) {

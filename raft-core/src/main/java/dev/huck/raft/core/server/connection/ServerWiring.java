@@ -1,9 +1,7 @@
 package dev.huck.raft.core.server.connection;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ForwardedClient;
@@ -20,10 +18,10 @@ import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.pubsub.PubSubService;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

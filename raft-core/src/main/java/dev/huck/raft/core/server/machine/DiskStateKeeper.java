@@ -103,7 +103,8 @@ public final class DiskStateKeeper {
             invalidate();
         }
         SnapshotInfo full = snapshots.newestWithData();
-        long start = Math.max(committedIndex(), full == null ? 0 : full.position().index());
+        long start =
+                Math.max(committedIndex(), full == null ? 0 : full.position().index());
         SnapshotInfo newest = snapshots.newest();
         if (newest != null && newest.position().index() > start) {
             LOG.error(
@@ -141,10 +142,12 @@ public final class DiskStateKeeper {
      * @param onClients gets a snapshot's client state before the store reads the rest
      * @throws IOException if the state machine rejects the snapshot, or the disk failed
      */
-    EngineState load(SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients) throws IOException {
+    EngineState load(SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients)
+            throws IOException {
         while (true) {
             SnapshotInfo full = snapshots.newestWithData();
-            long start = Math.max(committedIndex(), full == null ? 0 : full.position().index());
+            long start = Math.max(
+                    committedIndex(), full == null ? 0 : full.position().index());
             discardMarkersAfter(start, snapshots);
             if (start > 0 && start == committedIndex()) {
                 run("rolled back", store::rollback);
@@ -164,7 +167,9 @@ public final class DiskStateKeeper {
         }
     }
 
-    private EngineState install(SnapshotInfo full, SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients) throws IOException {
+    private EngineState install(
+            SnapshotInfo full, SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients)
+            throws IOException {
         List<ReplicatedClientState> clients = new ArrayList<>();
         snapshots.restore(full, in -> {
             clients.add(ReplicatedClientState.read(in));

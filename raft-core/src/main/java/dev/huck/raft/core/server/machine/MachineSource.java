@@ -20,7 +20,8 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
 
     private volatile boolean isClosed;
 
-    private MachineSource(Supplier<? extends Machine> supplier, @Nullable Machine first, @Nullable DiskStateKeeper disk) {
+    private MachineSource(
+            Supplier<? extends Machine> supplier, @Nullable Machine first, @Nullable DiskStateKeeper disk) {
         this.supplier = supplier;
         this.first = first;
         this.disk = disk;

@@ -129,10 +129,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * @param ownClock this node's wall clock
      */
     public ReplicatedState(
-            MachineSource machines,
-            SnapshotStore snapshots,
-            LongSupplier leaderClock,
-            LongSupplier ownClock) {
+            MachineSource machines, SnapshotStore snapshots, LongSupplier leaderClock, LongSupplier ownClock) {
         this.readPoint = new CurrentReadContext(leaderClock, ownClock);
         this.machines = machines;
         this.snapshots = snapshots;

@@ -33,7 +33,8 @@ class LargeSnapshotTransferTest {
     static void writeSnapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(PART + 300_000);
         SnapshotOutputStream out = new SnapshotOutputStream(
-                new AppendOnlyFile(bytes), new SnapshotHeader(AT, SnapshotFixtures.CONFIGURATION, 0, 0, false).encode());
+                new AppendOnlyFile(bytes),
+                new SnapshotHeader(AT, SnapshotFixtures.CONFIGURATION, 0, 0, false).encode());
         out.write(new byte[PART + 200_000]);
         out.finish();
         whole = bytes.toByteArray();

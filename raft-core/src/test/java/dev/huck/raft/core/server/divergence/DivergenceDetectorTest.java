@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -18,6 +17,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateDigest;
 import dev.huck.raft.core.testing.FaultyCounterMachine;
@@ -48,7 +48,10 @@ class DivergenceDetectorTest {
     private final class SimulatedNode {
         final long store;
         final ReplicatedState state = new ReplicatedState(
-                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
+                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)),
+                SnapshotStore.open(new MemoryDisk(), 2),
+                () -> 0,
+                () -> 0);
         final List<StateDivergence> findings = new ArrayList<>();
         final DivergenceDetector agreement;
         boolean reachable = true;

@@ -3,7 +3,6 @@ package dev.huck.raft.core.server.divergence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -20,6 +19,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateDigest;
 import dev.huck.raft.core.testing.FaultyCounterMachine;
@@ -54,7 +54,10 @@ class FirstDivergingEntrySearchTest {
 
     FirstDivergingEntrySearchTest() throws IOException {
         state = new ReplicatedState(
-                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), SnapshotStore.open(new MemoryDisk(), 2), () -> 0, () -> 0);
+                MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)),
+                SnapshotStore.open(new MemoryDisk(), 2),
+                () -> 0,
+                () -> 0);
         peers = new PeerMessenger(
                 SELF,
                 new DataDirectoryIncarnation(1, SELF),

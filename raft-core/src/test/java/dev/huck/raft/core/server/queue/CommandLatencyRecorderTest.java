@@ -2,9 +2,9 @@ package dev.huck.raft.core.server.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.FaultyCounterMachine;
@@ -26,7 +26,11 @@ class CommandLatencyRecorderTest {
         times = new CommandLatencyRecorder(
                 new NodeMetrics(),
                 log,
-                new ReplicatedState(MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)), shell.snapshots, () -> 0, () -> 0),
+                new ReplicatedState(
+                        MachineSource.inHeap(() -> new FaultyCounterMachine(() -> false)),
+                        shell.snapshots,
+                        () -> 0,
+                        () -> 0),
                 shell.environment);
     }
 

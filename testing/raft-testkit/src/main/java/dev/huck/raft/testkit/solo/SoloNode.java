@@ -62,10 +62,9 @@ public final class SoloNode implements AutoCloseable {
                 state.requireNoState();
             }
             clients = new ClientServingComponents(
-                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()),
-                    source,
-                    snapshots,
-                    () -> new Thread(this::close, "huck-solo-shutdown").start());
+                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), source, snapshots, () -> new Thread(
+                                    this::close, "huck-solo-shutdown")
+                            .start());
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
             machine = clients.open(log, log, new NoOpStateDigestChannel(1));
             log.serve(machine);

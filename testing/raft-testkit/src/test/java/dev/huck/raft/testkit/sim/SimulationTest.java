@@ -82,7 +82,8 @@ class SimulationTest {
         List<String> calm = lines.stream()
                 .takeWhile(line -> !line.contains("everything is healed"))
                 .toList();
-        assertTrue(calm.stream().filter(line -> line.contains("commits its state")).count() > 20);
+        assertTrue(
+                calm.stream().filter(line -> line.contains("commits its state")).count() > 20);
         assertEquals(
                 List.of(),
                 calm.stream().filter(line -> line.contains("checkpoint")).toList());

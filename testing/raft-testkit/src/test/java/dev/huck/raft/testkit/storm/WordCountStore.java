@@ -56,7 +56,8 @@ final class WordCountStore implements Machine, DiskState {
     public void command(Applier applier, Command command) {
         switch (command.name()) {
             case "add" -> applier.write(context -> add(command.string(0)), Reply::integer);
-            case "remove" -> applier.write(context -> counts.remove(command.string(0)) == null ? 0L : 1L, Reply::integer);
+            case "remove" ->
+                applier.write(context -> counts.remove(command.string(0)) == null ? 0L : 1L, Reply::integer);
             default -> throw CommandException.unknown(command);
         }
     }

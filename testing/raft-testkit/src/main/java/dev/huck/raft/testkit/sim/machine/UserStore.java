@@ -104,9 +104,7 @@ final class UserStore implements CrashableStore {
         if (!folder.mayBeCommittedAt(index)) {
             violated("has committed index " + folder.committedIndex() + ", but open returns index " + index);
         }
-        returnedTo(
-                index,
-                "after open: changes must be durable only together with a commit point, in one atomic write");
+        returnedTo(index, "after open: changes must be durable only together with a commit point, in one atomic write");
         return point;
     }
 

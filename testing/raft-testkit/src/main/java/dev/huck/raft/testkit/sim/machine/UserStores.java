@@ -37,8 +37,8 @@ public final class UserStores {
             if (root == null) {
                 root = Files.createTempDirectory("huck-storm-");
             }
-            UserStore store =
-                    new UserStore(world, process, machine, state, root.resolve("n" + (host + 1)), commits, comparesStates);
+            UserStore store = new UserStore(
+                    world, process, machine, state, root.resolve("n" + (host + 1)), commits, comparesStates);
             UserStore previous = stores.put(host, store);
             if (previous != null) {
                 previous.release();

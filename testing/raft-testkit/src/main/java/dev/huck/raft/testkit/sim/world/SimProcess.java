@@ -314,7 +314,10 @@ public final class SimProcess {
             stopAfterDiskFailure();
             return;
         }
-        if (thread.equals("machine") && cause instanceof HuckException.StorageFailed && hasDiskFailed() && node != null) {
+        if (thread.equals("machine")
+                && cause instanceof HuckException.StorageFailed
+                && hasDiskFailed()
+                && node != null) {
             run("failure handler", node::abort); // The store of a state on disk has failed.
             return;
         }
