@@ -29,6 +29,8 @@ final class LeaderConnector {
      */
     private volatile String unreachable = "";
 
+    private volatile long unreachableNanos;
+
     private final CommandCategories categories = new CommandCategories();
     private final Set<NodeConnection> connections = ConcurrentHashMap.newKeySet();
 
@@ -82,13 +84,20 @@ final class LeaderConnector {
     }
 
     private CompletionStage<NodeConnection> connectToAny(BiConsumer<NodeConnection, String> moved) {
-        return open(members.next()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
+        return open(nextAddress()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
                 .thenCompose(named -> named.isEmpty()
                         ? CompletableFuture.completedFuture(first)
                         : open(named.get())
                                 .handle((second, problem) ->
                                         problem == null ? replaceConnection(first, second) : first))
                 .thenCompose(connection -> initializeConnection(connection, moved)));
+    }
+
+    /** Skips a node that has just been unreachable, because each attempt on a hanging node takes a whole timeout. */
+    private String nextAddress() {
+        String address = members.next();
+        boolean isRecent = System.nanoTime() - unreachableNanos < 2 * connectTimeout.toNanos();
+        return isRecent && address.equals(unreachable) ? members.next() : address;
     }
 
     private static NodeConnection replaceConnection(NodeConnection first, NodeConnection second) {
@@ -108,6 +117,7 @@ final class LeaderConnector {
         return lettuce.connectAsync(ByteArrayCodec.INSTANCE, members.uri(address))
                 .toCompletableFuture()
                 .exceptionallyCompose(failure -> {
+                    unreachableNanos = System.nanoTime();
                     unreachable = address;
                     return CompletableFuture.failedFuture(ConnectFailures.wrap(address, failure));
                 })

@@ -50,6 +50,8 @@ final class SessionConnection {
                         discard(connection);
                     } else if (Replies.errorCode(reply).equals("ENDED")) {
                         lease.end(SessionState.LOST);
+                    } else {
+                        prefer(connection);
                     }
                     return reply;
                 });
@@ -108,7 +110,21 @@ final class SessionConnection {
         current = null;
         if (slow != null) {
             CompletableFuture.delayedExecutor(ATTEMPT_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                    .execute(() -> discard(slow));
+                    .execute(() -> closeUnlessCurrent(slow));
+        }
+    }
+
+    /** Returns to a connection that has answered late, because a new connection may be just as slow. */
+    private synchronized void prefer(CompletableFuture<Client> answered) {
+        if (!isClosed && !answered.equals(current)) {
+            changeNode();
+            current = answered;
+        }
+    }
+
+    private synchronized void closeUnlessCurrent(CompletableFuture<Client> connection) {
+        if (!connection.equals(current)) {
+            discard(connection);
         }
     }
 
