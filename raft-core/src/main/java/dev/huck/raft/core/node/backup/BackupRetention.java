@@ -1,13 +1,18 @@
 package dev.huck.raft.core.node.backup;
 
+import dev.huck.raft.core.offline.ReadOnlyDisk;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -61,6 +66,29 @@ final class BackupRetention {
                     Files.deleteIfExists(file);
                 }
             }
+        }
+    }
+
+    /** Frees space when no backup can be written. The newest intact backup takes the place of a new one. */
+    static void applyAfterFailure(ArchiveFolder archive, Instant now, Duration retention) throws IOException {
+        List<ArchiveFolder.Backup> backups = archive.backups();
+        if (backups.size() < 2 || !isOlder(backups.get(1).file(), now.minus(retention))) {
+            return;
+        }
+        for (int i = backups.size() - 1; i > 0; i--) {
+            if (isIntact(backups.get(i).file())) {
+                apply(archive, backups.get(i).index(), now, retention);
+                return;
+            }
+        }
+    }
+
+    private static boolean isIntact(Path backup) throws IOException {
+        try (Disk.File file = ReadOnlyDisk.openFile(backup)) {
+            BackupFile.check(file, backup.toString());
+            return true;
+        } catch (CorruptSnapshotException e) {
+            return false;
         }
     }
 

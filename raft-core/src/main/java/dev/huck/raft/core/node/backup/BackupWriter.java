@@ -92,9 +92,9 @@ final class BackupWriter {
         }
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
-            write(status.storeId(), mustCover);
+            writeOrFreeSpace(archive, status.storeId(), mustCover);
         } else if (age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true)) {
-            write(status.storeId(), 0);
+            writeOrFreeSpace(archive, status.storeId(), 0);
         }
         if (canCover) {
             checkedDiscontinuities = discontinuities;
@@ -110,6 +110,19 @@ final class BackupWriter {
             run = ArchiveRun.read(archive, run.resumesAt(), entry -> true);
         }
         return run.isBroken() ? run.next() : missing;
+    }
+
+    private void writeOrFreeSpace(ArchiveFolder archive, long writer, long mustCover) throws IOException {
+        try {
+            write(writer, mustCover);
+        } catch (IOException e) {
+            try {
+                BackupRetention.applyAfterFailure(archive, Instant.now(), options.backupRetention());
+            } catch (IOException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
     }
 
     private void write(long writer, long mustCover) throws IOException {

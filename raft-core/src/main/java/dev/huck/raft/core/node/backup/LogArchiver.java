@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,9 @@ final class LogArchiver {
     /** The index after this node's last archived entry; 0 until it is read from the folder. */
     private long next;
 
+    /** The term of this node's last archived entry at the start; the maximum if that is not known. */
+    private long lastTermAtStart = Long.MAX_VALUE;
+
     private boolean hasWritten;
     private @Nullable ArchiveSegment segment;
     private long segmentBytes;
@@ -72,7 +76,7 @@ final class LogArchiver {
         writeUnwritten();
         unwrittenSince = System.nanoTime() - queue.waitedNanos();
         hasUnwritten = true;
-        unwritten = queue.drain().stream().filter(each -> each.index() >= next).toList();
+        unwritten = queue.drain();
         writeUnwritten();
         hasUnwritten = false;
     }
@@ -81,10 +85,38 @@ final class LogArchiver {
         ArchiveSegment last = ArchiveFolder.list(ArchiveFolder.of(root, cluster))
                 .lastSegmentsFrom(Long.MAX_VALUE)
                 .get(writer);
-        return last == null ? 1 : last.read(0, entry -> true).next();
+        if (last == null) {
+            return 1;
+        }
+        return last.read(0, entry -> {
+                    lastTermAtStart = entry.term();
+                    return true;
+                })
+                .next();
+    }
+
+    /**
+     * Removes the entries that were archived before a restart from {@link #unwritten}. An entry with a higher term than
+     * the archive's end replaces entries that a power failure has erased, so a new segment begins with it.
+     */
+    private void skipArchived() throws IOException {
+        for (LogEntry entry : unwritten) {
+            if (entry.index() < next && entry.term() > lastTermAtStart) {
+                for (ArchiveSegment old :
+                        ArchiveFolder.list(ArchiveFolder.of(root, cluster)).segments()) {
+                    if (old.writer() == writer && old.first() >= entry.index()) {
+                        Files.deleteIfExists(old.file());
+                    }
+                }
+                LOG.warn("the cluster has lost the archived entries {} to {}", entry.index(), next - 1);
+                next = entry.index();
+            }
+        }
+        unwritten = unwritten.stream().filter(each -> each.index() >= next).toList();
     }
 
     private void writeUnwritten() throws IOException {
+        skipArchived();
         while (!unwritten.isEmpty()) {
             long first = unwritten.get(0).index();
             int count = 1;

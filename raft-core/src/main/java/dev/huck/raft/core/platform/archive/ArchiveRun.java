@@ -20,31 +20,34 @@ public record ArchiveRun(long next, long resumesAt, boolean isBroken, List<Direc
     public static ArchiveRun read(ArchiveFolder archive, long from, ArchiveSegment.EntryVisitor visitor)
             throws IOException {
         List<DirectoryDamage> damages = new ArrayList<>();
+        List<ArchiveSegment> damaged = new ArrayList<>();
         Map<Long, ArchiveSegment> starts = archive.lastSegmentsFrom(from);
-        long next = from;
+        List<ArchiveSegment> segments = archive.segments().stream()
+                .filter(each -> each.first() > from || each.equals(starts.get(each.writer())))
+                .toList();
+        LostEntryFilter filter = new LostEntryFilter(segments, from, visitor);
         boolean isAtDamage = false;
-        for (ArchiveSegment segment : archive.segments()) {
-            if (segment.first() > next) {
-                return new ArchiveRun(next, segment.first(), true, damages);
+        for (ArchiveSegment segment : segments) {
+            long start = filter.next();
+            if (segment.first() > start) {
+                return new ArchiveRun(start, segment.first(), true, damages);
             }
-            if (segment.first() <= from && !segment.equals(starts.get(segment.writer()))) {
-                continue;
+            ArchiveSegment.End end = segment.read(start, filter);
+            if (filter.isStopped()) {
+                return new ArchiveRun(filter.next(), 0, false, damages);
             }
-            ArchiveSegment.End end = segment.read(next, visitor);
-            if (end.isStopped()) {
-                return new ArchiveRun(end.next(), 0, false, damages);
-            }
-            if (end.next() > next) {
-                next = end.next();
-                isAtDamage = false;
-            }
+            isAtDamage &= filter.next() == start;
             if (end.isDamaged()) {
+                damaged.add(segment);
                 damages.add(segment.damage(end));
-                // Damage at an earlier entry may hide later entries too, unless another copy shows where the log ends.
-                isAtDamage |= end.next() == next || next == from;
+                isAtDamage |= end.next() == filter.next() || filter.next() == from;
             }
         }
-        return new ArchiveRun(next, 0, isAtDamage, damages);
+        // The copy that has bridged a damaged record may end before the damaged file does.
+        for (ArchiveSegment segment : damaged) {
+            isAtDamage = isAtDamage || segment.hasHeaderFrom(filter.next());
+        }
+        return new ArchiveRun(filter.next(), 0, isAtDamage, damages);
     }
 
     /** Describes why a {@linkplain #isBroken broken} run has ended. */

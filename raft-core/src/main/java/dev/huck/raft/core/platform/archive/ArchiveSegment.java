@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +28,8 @@ import java.util.zip.CRC32C;
  */
 public record ArchiveSegment(Path file, long first, long writer) {
     private static final int HEADER_BYTES = 28;
+    private static final int INDEX_OFFSET = 4;
+    private static final int TERM_OFFSET = 12;
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** Receives entries in order. */
@@ -102,9 +105,7 @@ public record ArchiveSegment(Path file, long first, long writer) {
                 long index = header.getLong();
                 long term = header.getLong();
                 int payloadChecksum = header.getInt();
-                if (header.getInt() != checksum(header.array(), HEADER_BYTES - Integer.BYTES)
-                        || index != next
-                        || length <= 0) {
+                if (!isIntact(header.array()) || index != next || length <= 0) {
                     return new End(next, false, true);
                 }
                 remaining -= HEADER_BYTES + (long) length;
@@ -125,6 +126,39 @@ public record ArchiveSegment(Path file, long first, long writer) {
             }
         }
         return new End(next, false, false);
+    }
+
+    /** Returns the term of the first entry; 0 if its header is incomplete or damaged. */
+    long firstTerm() throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] header = in.readNBytes(HEADER_BYTES);
+            return header.length == HEADER_BYTES && isIntact(header)
+                    ? ByteBuffer.wrap(header).getLong(TERM_OFFSET)
+                    : 0;
+        }
+    }
+
+    /** Searches a damaged file at every offset for the header of an entry with at least the given index. */
+    boolean hasHeaderFrom(long index) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+            long maxIndex = first + Files.size(file) / HEADER_BYTES;
+            byte[] window = new byte[HEADER_BYTES];
+            ByteBuffer header = ByteBuffer.wrap(window);
+            for (int read = in.read(); read >= 0; read = in.read()) {
+                System.arraycopy(window, 1, window, 0, HEADER_BYTES - 1);
+                window[HEADER_BYTES - 1] = (byte) read;
+                long found = header.getLong(INDEX_OFFSET);
+                if (found >= index && found <= maxIndex && isIntact(window)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean isIntact(byte[] header) {
+        int checked = HEADER_BYTES - Integer.BYTES;
+        return ByteBuffer.wrap(header).getInt(checked) == checksum(header, checked);
     }
 
     /** Reads in pieces, because a channel keeps a direct buffer as large as its largest read. */

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.archive.ArchiveFiles;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveRun;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +22,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -111,6 +116,37 @@ class LogArchiverTest {
     }
 
     @Test
+    void shorterCopyDoesNotHideTheEntriesAfterADamagedRecord() throws IOException {
+        for (long writer : new long[] {1, 3}) {
+            archive(2, 1, 3);
+            Path file = archive(writer, 1, 4);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[bytes.length / 4] ^= 16;
+            Files.write(file, bytes);
+            assertEquals(4, read(1).next());
+            assertTrue(read(1).isBroken());
+            Files.delete(file);
+        }
+    }
+
+    @Test
+    void entriesThatAPowerFailureHasErasedAreReplaced() throws IOException {
+        archive(1, 1, 5);
+        archive(1, 6, 7);
+        archive(2, 1, 8);
+        ArchiveQueue queue = new ArchiveQueue(1 << 20);
+        queue.add(entries(1, 3));
+        queue.add(LongStream.rangeClosed(4, 9)
+                .mapToObj(index -> new LogEntry(index, 2, LogEntryCodec.noop(index)))
+                .toList());
+        archiver(1, queue).flush();
+        List<Long> terms = new ArrayList<>();
+        ArchiveRun.read(list(), 1, entry -> terms.add(entry.term()));
+        assertEquals(List.of(1L, 1L, 1L, 2L, 2L, 2L, 2L, 2L, 2L), terms);
+        assertEquals(new ArchiveRun(10, 0, false, List.of()), read(7));
+    }
+
+    @Test
     void failedWriteIsRepeatedAndAFullQueueDropsItsOldestEntries() throws IOException {
         ArchiveQueue queue = new ArchiveQueue(250);
         LogArchiver archiver = archiver(1, queue);
@@ -153,6 +189,31 @@ class LogArchiverTest {
         backup(9, 20);
         BackupRetention.apply(list(), 5, Instant.now(), WEEK);
         assertTrue(Files.exists(verified));
+    }
+
+    @Test
+    void retentionAfterAFailureKeepsTheNewestIntactBackupAndItsLog() throws IOException {
+        List<Path> expired = List.of(archive(1, 1, 10), backup(5, 30));
+        archive(1, 11, 30);
+        Path damaged = backup(25, 10);
+        BackupRetention.applyAfterFailure(list(), Instant.now(), WEEK);
+        expired.forEach(file -> assertTrue(Files.exists(file), file.toString()));
+
+        Path intact = ArchiveFolder.backupFile(root, CLUSTER, 15);
+        Path store = root.resolve("store");
+        try (FileSystemDisk disk = new FileSystemDisk(store);
+                SnapshotStore snapshots = SnapshotStore.open(disk, 1)) {
+            String name = snapshots
+                    .save(new LogPosition(15, 1), Configuration.EMPTY, 0, 0, out -> out.writeInt(1))
+                    .name();
+            age(Files.copy(store.resolve(name), intact), 20);
+        }
+        BackupRetention.applyAfterFailure(list(), Instant.now(), WEEK);
+        expired.forEach(file -> assertFalse(Files.exists(file), file.toString()));
+        assertEquals(
+                List.of(intact, damaged),
+                list().backups().stream().map(ArchiveFolder.Backup::file).toList());
+        assertEquals(31, read(16).next());
     }
 
     @Test
