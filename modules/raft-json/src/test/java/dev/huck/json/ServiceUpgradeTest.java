@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Compares an old and a new program, as the nodes of a cluster in a rolling upgrade do. */
+@SuppressWarnings("SameNameButDifferent") // the types of the old and the new build have the same names
 class ServiceUpgradeTest {
     interface Old {
         enum Size {

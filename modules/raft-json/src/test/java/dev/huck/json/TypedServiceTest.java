@@ -271,7 +271,14 @@ class TypedServiceTest {
                 new UUID(1, 2), new byte[] {-1, 0}, Map.of(), sent, Duration.ZERO, BigDecimal.ONE, Double.NaN, null);
         Map<Color, Set<Integer>> marks = Map.of(Color.RED, Set.of(7));
         Parcel parcel = new Parcel(
-                new UUID(3, 4), new byte[0], marks, sent, Duration.ofNanos(5), new BigDecimal("1.50"), 2e23, inner);
+                new UUID(3, 4),
+                new byte[0],
+                marks,
+                sent,
+                Duration.ofNanos(5),
+                new BigDecimal("1.50"),
+                Double.parseDouble("2e23"),
+                inner);
         assertEquals(parcel, shop.reflect(parcel));
         Page<Color> page = new Page<>(List.of(Color.GREEN), Optional.empty());
         assertEquals(page, shop.page(page));

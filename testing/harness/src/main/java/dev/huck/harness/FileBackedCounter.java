@@ -36,6 +36,8 @@ public final class FileBackedCounter implements Machine, DiskState {
     private long count;
     private long committedCount;
 
+    public FileBackedCounter() {}
+
     private long increment(Command command) {
         calls.add("incr");
         count++;

@@ -91,7 +91,7 @@ class RegistrationStormTest {
         assertTrue(promptDeletions >= SEEDS, "too few registrations were deleted on time");
     }
 
-    private void check(long seed, TreeMap<Long, Step> log) {
+    private void check(long seed, Map<Long, Step> log) {
         Map<String, ExpectedSession> sessions = new HashMap<>();
         long previous = 0;
         for (Map.Entry<Long, Step> step : log.entrySet()) {

@@ -115,8 +115,9 @@ final class SessionConnection {
     }
 
     /** Returns to a connection that has answered late, because a new connection may be just as slow. */
+    @SuppressWarnings("ReferenceEquality") // each connection has one future
     private synchronized void prefer(CompletableFuture<Client> answered) {
-        if (!isClosed && !answered.equals(current)) {
+        if (!isClosed && answered != current) {
             changeNode();
             current = answered;
         }
