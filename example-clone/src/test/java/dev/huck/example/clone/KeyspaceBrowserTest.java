@@ -82,6 +82,15 @@ class KeyspaceBrowserTest {
     }
 
     @Test
+    void emptyPageOfASearchSaysThatMorePagesFollow() throws IOException {
+        List<Object> pairs = new ArrayList<>(List.of("q[1]", "found"));
+        IntStream.range(0, 1_100).forEach(i -> pairs.addAll(List.of("q" + i, "")));
+        NODE.send("mset", pairs.toArray()).orThrow();
+        assertContains("more pages follow", get(DATA + "0&filter=q%5B", ADMIN));
+        assertEquals(List.of("found"), allPages("0&filter=q%5B", "(found)"));
+    }
+
+    @Test
     void largeValueIsShownInParts() throws IOException {
         NODE.send("set", "large", "~".repeat(20_000)).orThrow();
         assertContains("\"20,000 bytes\",\"\",\"" + "~".repeat(80) + "…\"", get(DATA + "0&filter=large", ADMIN));

@@ -76,7 +76,8 @@ final class KeyspaceBrowser implements DataBrowser {
         DataTable table = new DataTable("Key", "Type", "Size", "Expires in", "Value");
         rows.forEach(row -> table.row(row.get(0), row.subList(1, row.size()).toArray(String[]::new)));
         if (rows.isEmpty() && !next.equals("0")) {
-            table.note("This user may see none of the keys on this page. Type the beginning of the user's keys.");
+            // SCAN skips ahead only to the part of a prefix before the first escaped character.
+            table.note("No key on this page both matches and is visible to this user, but more pages follow.");
         }
         return table.next(next.equals("0") ? "" : next);
     }
