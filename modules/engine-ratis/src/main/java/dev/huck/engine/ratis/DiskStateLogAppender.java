@@ -1,5 +1,6 @@
 package dev.huck.engine.ratis;
 
+import java.util.stream.StreamSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -14,7 +15,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +75,10 @@ final class DiskStateLogAppender extends GrpcLogAppender {
         Iterable<InstallSnapshotRequestProto> requests = super.newInstallSnapshotRequests(requestId, snapshot);
         // A buffer is reused only after its request was answered. One more request is read while the others are open.
         byte[][] buffers = new byte[RatisSettings.OUTSTANDING_CHUNKS + 2][RatisSettings.CHUNK_BYTES];
-        return Iterables.transform(
-                requests,
-                request -> moveInto(buffers[request.getSnapshotChunk().getRequestIndex() % buffers.length], request));
+        return () -> StreamSupport.stream(requests.spliterator(), false)
+                .map(request ->
+                        moveInto(buffers[request.getSnapshotChunk().getRequestIndex() % buffers.length], request))
+                .iterator();
     }
 
     private static InstallSnapshotRequestProto moveInto(byte[] buffer, InstallSnapshotRequestProto request) {
