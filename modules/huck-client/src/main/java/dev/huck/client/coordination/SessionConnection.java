@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * A session's own connection, for renewals and releases. No command blocks on it, and the program's other commands
  * cannot delay it. After a temporary error or a timeout, the next command goes to another node. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // each connection has one future
 final class SessionConnection {
     /** How long a caller waits for a release, which then continues in the background. */
     static final long RELEASE_WAIT_SECONDS = 5;
@@ -115,7 +116,6 @@ final class SessionConnection {
     }
 
     /** Returns to a connection that has answered late, because a new connection may be just as slow. */
-    @SuppressWarnings("ReferenceEquality") // each connection has one future
     private synchronized void prefer(CompletableFuture<Client> answered) {
         if (!isClosed && answered != current) {
             changeNode();
@@ -124,14 +124,14 @@ final class SessionConnection {
     }
 
     private synchronized void closeUnlessCurrent(CompletableFuture<Client> connection) {
-        if (!connection.equals(current)) {
+        if (connection != current) {
             discard(connection);
         }
     }
 
     private void discard(CompletableFuture<Client> connection) {
         synchronized (this) {
-            if (connection.equals(current)) {
+            if (connection == current) {
                 current = null;
             }
         }

@@ -24,8 +24,9 @@ class NoThreadBlockingCallsTest {
                     + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
     /**
      * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing or
-     * deleting a large file or retrying a bad sector; the code that runs on the thread that closes a node; and the thread that
-     * only lends its stack to the state machine thread.
+     * deleting a large file or retrying a bad sector; the code that runs on the thread that closes a node;
+     * the thread that only lends its stack to the state machine thread; and the threads of leader tasks and backups,
+     * for which no engine thread waits.
      */
     private static final Set<String> EXEMPT_FILES = Set.of(
             "TaskQueueThread.java",
@@ -33,7 +34,10 @@ class NoThreadBlockingCallsTest {
             "LargeFileDeleter.java",
             "FileReads.java",
             "AbstractNode.java",
-            "LargeStackThread.java");
+            "LargeStackThread.java",
+            "LeaderTaskRunner.java",
+            "ScheduledBackups.java",
+            "BackupWriter.java");
 
     @Test
     void engineSourcesContainNoBlockingCalls() throws IOException {
