@@ -56,6 +56,17 @@
           <artifactId>raft-testkit</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- The tests of typed services restart real nodes. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>transport-redcon</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>log-segment</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>

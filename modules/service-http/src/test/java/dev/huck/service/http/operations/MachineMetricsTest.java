@@ -23,7 +23,7 @@ class MachineMetricsTest {
     private static final Semaphore MAY_MEASURE = new Semaphore(0);
 
     @RegisterExtension
-    static final TestCluster NODE = TestCluster.of(1, SlowMachine::new);
+    static final TestCluster NODE = TestCluster.of(1, SlowMachine::new).options(options -> options.backend("memory"));
 
     private static final class SlowMachine implements Machine {
         @Override
