@@ -29,6 +29,7 @@
     <module>testing/raft-testkit</module>
     <module>modules/huck-log</module>
     <module>modules/service-http</module>
+    <module>modules/clone-page</module>
     <module>modules/discovery-mdns</module>
     <module>modules/huck-metrics</module>
     <module>modules/huck-server</module>

@@ -38,7 +38,8 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
-      <artifactId>service-http</artifactId>
+      <artifactId>clone-page</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The next two dependencies are used only by bin/clone import and follow. -->
     <dependency>

@@ -71,6 +71,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>clone-page</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>discovery-mdns</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -3,7 +3,6 @@
 module dev.huck.example.clone {
     requires dev.huck.raft.api;
     requires dev.huck.server;
-    requires dev.huck.service.http;
     requires static org.jspecify;
     requires org.slf4j;
 
@@ -13,7 +12,4 @@ module dev.huck.example.clone {
     requires static info.picocli;
 
     uses dev.huck.raft.api.spi.ScriptEngineProvider;
-
-    provides dev.huck.service.http.ResourceProvider with
-            dev.huck.example.clone.page.ClonePageResources;
 }

@@ -36,7 +36,6 @@ class ClonePackageLayersTest {
             ".command.transaction",
             ".command.dump",
             ".migrate",
-            ".page",
             "");
 
     @Test

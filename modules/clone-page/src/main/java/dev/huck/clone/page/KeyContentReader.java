@@ -1,4 +1,4 @@
-package dev.huck.example.clone.page;
+package dev.huck.clone.page;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.CommandException;
