@@ -97,7 +97,7 @@ public final class SimHostAddressChanger {
 
     /**
      * Restarts with a better join address each node whose join address belongs to a host without data. The operator
-     * does this when there is no leader.
+     * does this when there is no leader, or when a join takes too long.
      */
     public void fixJoinAddresses() {
         for (SimHost host : cluster.hosts()) {

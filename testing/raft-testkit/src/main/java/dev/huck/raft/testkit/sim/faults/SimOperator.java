@@ -375,6 +375,9 @@ public final class SimOperator {
                     "gets empty disks and is told to "
                             + (waits[host.number()] ? "wait" : host.isLearner() ? "join as a learner" : "join"));
             cluster.wipe(host);
+        } else if (!cluster.areFaultsActive()) {
+            // The join may wait for the promotion of a moved member, which knows only the joining node's address.
+            cluster.addresses().fixJoinAddresses();
         }
         host.readmitted(false);
         // No node has the fixed address, so a node that is given it waits to be added.
