@@ -35,8 +35,6 @@ module dev.huck.raft.core {
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.monitor to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.server.machine to
-            dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.wire to
             dev.huck.raft.testkit;
 

@@ -35,6 +35,7 @@ import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
@@ -79,6 +80,32 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         this.host = host;
         this.machines = machines;
         this.snapshots = snapshots;
+    }
+
+    /**
+     * Creates the service of a node whose log starts empty at every start. A state on disk is opened, and must be empty.
+     *
+     * @throws IOException if the folder for a state on disk can't be created
+     */
+    public static ClientServingComponents withEmptyLog(
+            ProcessResources host, Supplier<? extends Machine> supplier, SnapshotStore snapshots, Runnable shutdown)
+            throws IOException {
+        MachineSource machines = MachineSource.open(supplier, host.environment());
+        DiskStateKeeper state = machines.disk();
+        try {
+            if (state != null) {
+                state.requireNoState();
+            }
+        } catch (RuntimeException e) {
+            machines.close();
+            throw e;
+        }
+        return new ClientServingComponents(host, machines, snapshots, shutdown);
+    }
+
+    /** Closes a state on disk after {@link #open} has failed. */
+    public void closeAfterFailedOpen() {
+        machines.close();
     }
 
     /**

@@ -10,8 +10,6 @@ import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.server.machine.DiskStateKeeper;
-import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -47,7 +45,7 @@ public final class SoloNode implements AutoCloseable {
                 Options.builder().directory(directory).build(),
                 failure -> LOG.error(
                         "this solo node has failed and no longer answers: close it and open another", failure));
-        MachineSource source = null;
+        ClientServingComponents opened = null;
         try {
             SnapshotStore snapshots = SnapshotStore.open(environment.disk(), 2);
             if (snapshots.newest() != null) {
@@ -56,25 +54,26 @@ public final class SoloNode implements AutoCloseable {
                                 + " has a snapshot, but the log of a solo node starts empty: use an empty directory",
                         null);
             }
-            source = MachineSource.open(machines, environment);
-            DiskStateKeeper state = source.disk();
-            if (state != null) {
-                state.requireNoState();
-            }
-            clients = new ClientServingComponents(
-                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), source, snapshots, () -> new Thread(
-                                    this::close, "huck-solo-shutdown")
-                            .start());
+            opened = ClientServingComponents.withEmptyLog(
+                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()),
+                    machines,
+                    snapshots,
+                    this::closeInBackground);
+            clients = opened;
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
             machine = clients.open(log, log, new NoOpStateDigestChannel(1));
             log.serve(machine);
         } catch (IOException | RuntimeException e) {
             environment.close();
-            if (source != null) {
-                source.close();
+            if (opened != null) {
+                opened.closeAfterFailedOpen();
             }
             throw e;
         }
+    }
+
+    private void closeInBackground() {
+        new Thread(this::close, "huck-solo-shutdown").start();
     }
 
     /**
