@@ -95,12 +95,12 @@ public final class CoordinationClient {
         // With WAIT, the command of an interrupted caller soon frees its connection.
         Command observe = Command.of("ELECTION", "OBSERVE", path, afterToken, "WAIT", 4);
         while (true) {
-            Result reply =
-                    Replies.await(client.ask(Duration.ofSeconds(10), observe)).result();
+            Result reply = CoordinatorReplies.await(client.ask(Duration.ofSeconds(10), observe))
+                    .result();
             if (client.isClosed()) {
                 throw new HuckException.Stopped("the client is closed");
-            } else if (Replies.isTemporaryError(reply)) {
-                Thread.sleep(Replies.RETRY_DELAY_MILLIS);
+            } else if (CoordinatorReplies.isTemporaryError(reply)) {
+                Thread.sleep(CoordinatorReplies.RETRY_DELAY_MILLIS);
             } else if (!(reply instanceof Result.Nil)) {
                 return toLeader(reply);
             }
@@ -109,8 +109,8 @@ public final class CoordinationClient {
 
     private static ElectionLeader toLeader(Result reply) {
         return new ElectionLeader(
-                Replies.field(reply, "value").asString(),
-                Replies.field(reply, "token").asLong());
+                CoordinatorReplies.field(reply, "value").asString(),
+                CoordinatorReplies.field(reply, "token").asLong());
     }
 
     /**

@@ -63,7 +63,7 @@ public final class CoordinationSession implements AutoCloseable {
                     isLogged = true;
                     LOG.warn("Session {} is suspended, because it cannot be renewed: {}", id, error.message());
                 }
-                Thread.sleep(Replies.RETRY_DELAY_MILLIS);
+                Thread.sleep(CoordinatorReplies.RETRY_DELAY_MILLIS);
             } else {
                 isLogged = false;
             }
@@ -84,7 +84,8 @@ public final class CoordinationSession implements AutoCloseable {
                     }
                     return reply;
                 });
-        Result result = Replies.await(renewal.copy().completeOnTimeout(LATE, RENEWAL_WAIT_SECONDS, TimeUnit.SECONDS));
+        Result result = CoordinatorReplies.await(
+                renewal.copy().completeOnTimeout(LATE, RENEWAL_WAIT_SECONDS, TimeUnit.SECONDS));
         if (result.equals(LATE)) {
             connection.changeNode();
         }
@@ -174,14 +175,14 @@ public final class CoordinationSession implements AutoCloseable {
             reply = once.send("BLOB", "PUT", path, value, "SESSION", id);
         }
         if (reply instanceof Result.Error error) {
-            if (Replies.errorCode(error).equals("ENDED")) {
+            if (CoordinatorReplies.errorCode(error).equals("ENDED")) {
                 lease.end(SessionState.LOST);
             }
             lease.requireNotEnded();
-            if (Replies.errorCode(error).equals("UNKNOWN")) {
+            if (CoordinatorReplies.errorCode(error).equals("UNKNOWN")) {
                 throw new HuckException.OutcomeUnknown(error.message());
             }
-            throw Replies.isTemporaryError(error)
+            throw CoordinatorReplies.isTemporaryError(error)
                     ? new HuckException.Busy(error.message())
                     : new CommandException(error.message());
         }
@@ -194,7 +195,7 @@ public final class CoordinationSession implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted
      */
     public SessionState awaitEnd() throws InterruptedException {
-        return Replies.await(lease.ended());
+        return CoordinatorReplies.await(lease.ended());
     }
 
     /**

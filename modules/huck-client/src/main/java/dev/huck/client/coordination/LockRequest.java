@@ -83,11 +83,11 @@ final class LockRequest {
                     mustWithdraw = false;
                     return Optional.empty();
                 } else if (reply instanceof Result.Nil
-                        || Replies.errorCode(reply).equals("OVER")) {
+                        || CoordinatorReplies.errorCode(reply).equals("OVER")) {
                     // The request has timed out unnoticed, or was overtaken by many later ones. It holds nothing.
                     number = numbers.getAsLong();
-                } else if (Replies.isTemporaryError(reply)) {
-                    Thread.sleep(Replies.RETRY_DELAY_MILLIS);
+                } else if (CoordinatorReplies.isTemporaryError(reply)) {
+                    Thread.sleep(CoordinatorReplies.RETRY_DELAY_MILLIS);
                 } else {
                     throw new CommandException(((Result.Error) reply).message());
                 }
@@ -105,10 +105,10 @@ final class LockRequest {
         lease.requireNotEnded();
         Duration limit = Duration.ofNanos(Math.min(RESEND_INTERVAL.toNanos(), replyDeadline - System.nanoTime()));
         CompletableFuture<Answer> answer = client.ask(limit, command).toCompletableFuture();
-        Replies.await(CompletableFuture.anyOf(answer, lease.ended()));
+        CoordinatorReplies.await(CompletableFuture.anyOf(answer, lease.ended()));
         lease.requireNotEnded();
         Result reply = answer.join().result();
-        if (Replies.errorCode(reply).equals("ENDED")) {
+        if (CoordinatorReplies.errorCode(reply).equals("ENDED")) {
             lease.end(SessionState.LOST);
             lease.requireNotEnded();
         }

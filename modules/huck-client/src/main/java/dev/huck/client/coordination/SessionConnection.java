@@ -25,8 +25,8 @@ final class SessionConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionConnection.class);
     private static final long ATTEMPT_TIMEOUT_SECONDS = 5;
-    private static final Executor AFTER_RETRY_DELAY =
-            CompletableFuture.delayedExecutor(Replies.RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor AFTER_RETRY_DELAY = CompletableFuture.delayedExecutor(
+            CoordinatorReplies.RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final HuckClient client;
     private final SessionLease lease;
@@ -47,9 +47,9 @@ final class SessionConnection {
                 .orTimeout(ATTEMPT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(this::asError)
                 .thenApply(reply -> {
-                    if (Replies.isTemporaryError(reply)) {
+                    if (CoordinatorReplies.isTemporaryError(reply)) {
                         discard(connection);
-                    } else if (Replies.errorCode(reply).equals("ENDED")) {
+                    } else if (CoordinatorReplies.errorCode(reply).equals("ENDED")) {
                         lease.end(SessionState.LOST);
                     } else {
                         prefer(connection);
@@ -75,7 +75,7 @@ final class SessionConnection {
 
     private void attempt(Command command, CompletableFuture<Result> answered) {
         var unused = sendOnce(command).thenAccept(reply -> {
-            if (Replies.isTemporaryError(reply) && !isClosed()) {
+            if (CoordinatorReplies.isTemporaryError(reply) && !isClosed()) {
                 AFTER_RETRY_DELAY.execute(() -> attempt(command, answered));
             } else {
                 answered.complete(reply);
@@ -87,7 +87,7 @@ final class SessionConnection {
     void release(Command command) {
         sendUntilAnswered(command)
                 .thenAccept(reply -> {
-                    if (reply instanceof Result.Error error && !Replies.isTemporaryError(reply)) {
+                    if (reply instanceof Result.Error error && !CoordinatorReplies.isTemporaryError(reply)) {
                         LOG.warn("{} failed, so the session must end first: {}", command, error.message());
                     }
                 })

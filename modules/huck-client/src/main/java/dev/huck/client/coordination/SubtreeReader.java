@@ -67,8 +67,10 @@ final class SubtreeReader {
         readKeys(List.of(path), values);
         Command list = Command.of("LS", path, "COUNT", PAGE_SIZE);
         while (true) {
-            Result page = Replies.await(read(list));
-            List<Result> pairs = Replies.errorCode(page).equals("NOTFOUND") ? List.of() : Replies.elements(page);
+            Result page = CoordinatorReplies.await(read(list));
+            List<Result> pairs = CoordinatorReplies.errorCode(page).equals("NOTFOUND")
+                    ? List.of()
+                    : CoordinatorReplies.elements(page);
             List<String> paths = IntStream.range(0, pairs.size() / 2)
                     .mapToObj(i -> pairs.get(2 * i).asString())
                     .toList();
@@ -84,9 +86,9 @@ final class SubtreeReader {
         List<CompletionStage<Result>> replies =
                 paths.stream().map(key -> read(Command.of("KEY", "GET", key))).toList();
         for (int i = 0; i < paths.size(); i++) {
-            Result node = Replies.await(replies.get(i));
+            Result node = CoordinatorReplies.await(replies.get(i));
             if (!(node instanceof Result.Nil)
-                    && !Replies.field(node, "kind").asString().equals("directory")) {
+                    && !CoordinatorReplies.field(node, "kind").asString().equals("directory")) {
                 values.put(paths.get(i), toValue(node));
             }
         }
@@ -106,33 +108,35 @@ final class SubtreeReader {
     /** Returns the next changes, grouped by command; empty if the cluster no longer has the position. */
     Optional<List<List<TreeChange>>> readChanges() throws InterruptedException {
         Result reply = changesAfter(position);
-        if (Replies.errorCode(reply).equals("GONE")) {
+        if (CoordinatorReplies.errorCode(reply).equals("GONE")) {
             return Optional.empty();
         }
-        newest = Replies.field(reply, "newest").asLong();
+        newest = CoordinatorReplies.field(reply, "newest").asLong();
         if (newest < position) {
             return Optional.empty(); // A new cluster has replaced the old one.
         }
         List<List<TreeChange>> commands = new ArrayList<>();
-        for (Result event : Replies.elements(Replies.field(reply, "events"))) {
-            boolean isDeleted = Replies.field(event, "event").asString().equals("delete");
-            incomplete.add(new TreeChange(Replies.field(event, "key").asString(), isDeleted ? null : toValue(event)));
-            if (Replies.field(event, "id").equals(Replies.field(event, "last"))) {
+        for (Result event : CoordinatorReplies.elements(CoordinatorReplies.field(reply, "events"))) {
+            boolean isDeleted =
+                    CoordinatorReplies.field(event, "event").asString().equals("delete");
+            incomplete.add(new TreeChange(
+                    CoordinatorReplies.field(event, "key").asString(), isDeleted ? null : toValue(event)));
+            if (CoordinatorReplies.field(event, "id").equals(CoordinatorReplies.field(event, "last"))) {
                 commands.add(List.copyOf(incomplete));
                 incomplete.clear();
             }
         }
-        position = Replies.field(reply, "until").asLong();
+        position = CoordinatorReplies.field(reply, "until").asLong();
         return Optional.of(commands);
     }
 
     /** Unlike {@code KEY GET /}, this needs only the right to the watched path. */
     private long newestChange() throws InterruptedException {
-        return Replies.field(changesAfter(END), "newest").asLong();
+        return CoordinatorReplies.field(changesAfter(END), "newest").asLong();
     }
 
     private Result changesAfter(long change) throws InterruptedException {
-        return Replies.await(read(Command.of("CHANGES", change, "PATH", path, "SUBTREE")));
+        return CoordinatorReplies.await(read(Command.of("CHANGES", change, "PATH", path, "SUBTREE")));
     }
 
     private CompletionStage<Result> read(Command command) {
@@ -141,7 +145,7 @@ final class SubtreeReader {
 
     private static TreeValue toValue(Result node) {
         return new TreeValue(
-                Replies.field(node, "value") instanceof Result.Bulk bulk ? bulk.bytes() : new byte[0],
-                Replies.field(node, "updated").asLong());
+                CoordinatorReplies.field(node, "value") instanceof Result.Bulk bulk ? bulk.bytes() : new byte[0],
+                CoordinatorReplies.field(node, "updated").asLong());
     }
 }

@@ -86,7 +86,7 @@ public final class TreeWatch implements AutoCloseable {
                     lastError = String.valueOf(e.getMessage());
                     LOG.warn("The watch of {} cannot read changes, and keeps trying: {}", path, lastError);
                 }
-                Thread.sleep(Replies.RETRY_DELAY_MILLIS);
+                Thread.sleep(CoordinatorReplies.RETRY_DELAY_MILLIS);
             }
         }
     }

@@ -7,14 +7,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /** Interprets the coordinator's replies. */
-final class Replies {
+final class CoordinatorReplies {
     /** The pause before a command is sent again. */
     static final long RETRY_DELAY_MILLIS = 100;
 
     private static final Set<String> TEMPORARY_ERRORS =
             Set.of("BUSY", "CLUSTERDOWN", "LOADING", "MACHINE", "MOVED", "READONLY", "TRY", "UNKNOWN");
 
-    private Replies() {}
+    private CoordinatorReplies() {}
 
     /** Returns the first word of an error; empty for other replies. */
     static String errorCode(Result reply) {
