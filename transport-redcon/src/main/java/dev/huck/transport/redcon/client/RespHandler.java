@@ -38,7 +38,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     /** How often to check whether a half-closed client is still connected. */
     private static final long HALF_CLOSED_POLL_MILLIS = 100;
 
-    /** How often to check whether the node has started, for a command that waits for that. */
+    /** The interval at which a deferred command polls for the end of startup. */
     private static final long STARTUP_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final RespDispatcher dispatcher;
@@ -62,7 +62,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<ByteBuf> deferredInput = new ArrayDeque<>();
 
     private int deferredBytes;
-    /** The command that waits for the end of {@code CLIENT PAUSE} or of the startup; null for none. */
+    /** The command that is deferred until {@code CLIENT PAUSE} or startup ends; null if there is none. */
     private @Nullable Command held;
 
     private boolean inputEnded;

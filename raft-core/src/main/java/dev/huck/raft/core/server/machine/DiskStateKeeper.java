@@ -215,7 +215,7 @@ public final class DiskStateKeeper {
             uncommittedSince = now;
         }
         uncommittedBytes += entryBytes;
-        // Each commit writes all client sessions, so many sessions make commits rarer.
+        // A commit rewrites the whole session table, so the interval grows with the size of that table.
         return uncommittedBytes >= Math.max(Math.min(MAX_UNCOMMITTED_BYTES, maxBytes), committedBytes)
                 || now - uncommittedSince >= Math.max(MAX_UNCOMMITTED_NANOS, TIMED_COMMIT_SHARE * commitNanos);
     }
