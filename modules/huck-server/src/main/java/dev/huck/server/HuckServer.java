@@ -5,7 +5,9 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -52,6 +54,7 @@ public final class HuckServer {
     String directory = "";
     Consumer<Options.Builder> defaults = nothing -> {};
     Runnable check = () -> {};
+    final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
 
     /** An option that the application declares in addition to Huck's options. */
     record CustomOption(String name, String label, String help, Consumer<String> value) {}
@@ -151,6 +154,22 @@ public final class HuckServer {
      */
     public HuckServer whileLeader(LeaderTask task) {
         leaderTasks.add(Objects.requireNonNull(task, "task"));
+        return this;
+    }
+
+    /**
+     * Registers a kind of state machine for groups; see {@link Options.Builder#kind}.
+     *
+     * @param kind the name for {@code RAFT GROUP CREATE}
+     * @param supplier creates an empty state machine
+     * @return this
+     * @throws IllegalArgumentException if the name is invalid or already registered
+     */
+    public HuckServer kind(String kind, Supplier<? extends Machine> supplier) {
+        Options.Builder registered = Options.builder();
+        kinds.forEach(registered::kind);
+        registered.kind(kind, supplier);
+        kinds.put(kind, supplier);
         return this;
     }
 

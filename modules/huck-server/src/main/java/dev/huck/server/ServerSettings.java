@@ -139,6 +139,7 @@ final class ServerSettings {
     Options options(Supplier<List<String>> backends) {
         Options.Builder options = Options.builder();
         options.refusesHiddenCommands(true);
+        server.kinds.forEach(options::kind);
         server.defaults.accept(options);
         options.programName(server.name);
         options.directory(defaultDirectory()).programVersion(server.version).joinsIfInvited(true);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,6 +132,18 @@ public interface Machine {
      */
     default int databases() {
         return 1;
+    }
+
+    /**
+     * Returns the commands that stand for a {@code RAFT GROUP} command, so that an application can use its own words for
+     * groups. Declare them in {@link #commands} too, where permissions and help come from. Called once, on an instance of
+     * the group {@link Groups#DEFAULT}.
+     *
+     * @return for each name in lower case, a function that returns the {@code RAFT GROUP} command or throws a
+     *     {@link CommandException}; none by default
+     */
+    default Map<String, UnaryOperator<Command>> groupCommands() {
+        return Map.of();
     }
 
     /**

@@ -48,6 +48,15 @@ public interface Node extends AutoCloseable {
     Client client();
 
     /**
+     * Returns the cluster's Raft groups. All other methods of this node refer to the group {@link Groups#DEFAULT}.
+     *
+     * @return the groups
+     */
+    default Groups groups() {
+        throw new UnsupportedOperationException("this engine has only one group");
+    }
+
+    /**
      * The address at which clients and peers reach this node.
      *
      * @return host:port, with the actual port if 0 was requested

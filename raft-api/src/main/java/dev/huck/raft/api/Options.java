@@ -1,10 +1,16 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.GroupNames;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -552,6 +558,11 @@ public final class Options {
         return values.clock;
     }
 
+    /** @return the suppliers of the kinds of state machine that groups can have, by name; see {@link Builder#kind} */
+    public Map<String, Supplier<? extends Machine>> kinds() {
+        return values.kinds;
+    }
+
     /** Builds {@link Options}. */
     public static final class Builder {
         private static final int MAX_ID_LENGTH = 255;
@@ -622,6 +633,7 @@ public final class Options {
         private @Nullable String programName;
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
+        private Map<String, Supplier<? extends Machine>> kinds = Map.of();
 
         private Builder() {}
 
@@ -688,6 +700,27 @@ public final class Options {
             this.programName = other.programName;
             this.programVersion = other.programVersion;
             this.clock = other.clock;
+            this.kinds = other.kinds;
+        }
+
+        /**
+         * Registers a kind of state machine for {@link Groups#create}. Register it on every node. The node's own state
+         * machine is the kind {@link Groups#DEFAULT}.
+         *
+         * @param name up to 64 letters, digits, dashes and underscores
+         * @param machine creates an empty state machine
+         * @return this
+         * @throws IllegalArgumentException if the name is invalid or already registered
+         */
+        public Builder kind(String name, Supplier<? extends Machine> machine) {
+            if (!GroupNames.isValid(name) || name.equals(Groups.DEFAULT) || kinds.containsKey(name)) {
+                throw new IllegalArgumentException("'" + name + "' can't be the name of a kind: use " + GroupNames.RULE
+                        + ", and a name that no other kind has");
+            }
+            Map<String, Supplier<? extends Machine>> all = new TreeMap<>(kinds);
+            all.put(name, Objects.requireNonNull(machine, "machine"));
+            this.kinds = Collections.unmodifiableMap(all);
+            return this;
         }
 
         /** Sets {@link Options#clock}. */

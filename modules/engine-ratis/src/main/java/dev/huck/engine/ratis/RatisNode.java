@@ -16,6 +16,7 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
@@ -127,7 +128,7 @@ final class RatisNode extends AbstractNode {
             folder.setCluster(UUID.randomUUID(), NodeIdentityFile.JoinMode.CREATED);
         }
         this.host = ProcessResources.of(environment, options, transport);
-        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
+        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown, GroupContext.NONE);
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
         this.members = new RatisClusterAdmin(host, folder, snapshots);
         clients.acceptClientsWhileLoading(

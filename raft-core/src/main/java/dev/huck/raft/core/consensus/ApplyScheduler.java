@@ -70,6 +70,10 @@ final class ApplyScheduler {
         return inflight.isEmpty() ? now : lastProgressAt;
     }
 
+    void restartTimeout(long now) {
+        lastProgressAt = now;
+    }
+
     /** Payload bytes of the oldest batch of entries that the state machine has not finished applying. */
     long waitingBytes() {
         return inflight.isEmpty() ? 0 : inflight.getFirst()[1];

@@ -135,6 +135,15 @@ public final class Raft {
     }
 
     /**
+     * Reports that the state machine is not stalled, but waits for its thread, so that a leader does not step down for it.
+     *
+     * @param at monotonic nanoseconds
+     */
+    public void restartApplyTimeout(long at) {
+        applyScheduler.restartTimeout(at);
+    }
+
+    /**
      * Ends an event-loop iteration of one or more steps, and returns its effects.
      *
      * @return the effects to carry out, in this order; the list belongs to the caller

@@ -30,6 +30,11 @@ public interface ClusterAdmin {
      */
     CompletionStage<Void> changeMembers(MembershipChange change);
 
+    /** Like {@link #changeMembers}, but fails unless the members are still those of the given status. */
+    default CompletionStage<Void> changeMembersOf(NodeStatus basis, MembershipChange.Builder change) {
+        return changeMembers(change.basedOn(basis.configuration().index()).build());
+    }
+
     /**
      * Transfers leadership to another voter; see {@link dev.huck.raft.api.Node#transferLeadership(String)}.
      *

@@ -135,6 +135,11 @@ public interface ReplicatedMachine {
     /** Returns the index of the last applied entry. */
     long appliedIndex();
 
+    /** Whether the state machine's thread is shared, and is running a task of another group. Thread-safe. */
+    default boolean isDelayedByAnotherGroup() {
+        return false;
+    }
+
     /**
      * Logs an error if a committed command has been running for too long, with recovery advice for Huck's own engine.
      * Call this method about once a second, always from the same thread.

@@ -2,9 +2,11 @@ package dev.huck.raft.core.node;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
@@ -17,11 +19,17 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.group.GroupEngine;
+import dev.huck.raft.core.group.GroupHost;
+import dev.huck.raft.core.group.GroupNode;
+import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.ReadinessCheck;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +40,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +56,8 @@ public abstract class AbstractNode implements Node, Gateway {
     private static final long OUT_OF_MEMORY_STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
     private static final long OUT_OF_MEMORY_PAUSE_NANOS = 1_000_000_000L;
+
+    private static final String REPLICA_STOPPED = "ERR this node's replica of the group has stopped";
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Allocated in advance, because the heap may be full when this exception is needed. */
@@ -64,7 +75,48 @@ public abstract class AbstractNode implements Node, Gateway {
     private boolean hasStopped;
     private @Nullable HuckException outcome;
 
+    /** The node's other groups. A replica of such a group never starts its own instance. */
+    private final GroupHost groupHost = new GroupHost();
+
     protected AbstractNode() {}
+
+    /** Returns the host of the node's other groups. */
+    protected final GroupHost groupHost() {
+        return groupHost;
+    }
+
+    /**
+     * Lets the node have other groups. Call before it accepts clients, and call {@link GroupHost#start} once it runs.
+     *
+     * @param machine creates the default group's state machine
+     * @throws IOException if the folders of the replicas can't be listed
+     */
+    protected final void attachGroups(GroupEngine engine, Supplier<? extends Machine> machine) throws IOException {
+        groupHost.attach(new GroupNode(host(), engine, asReplica(), machine, this::fail));
+    }
+
+    /**
+     * Stops the node's other groups, and then runs a task; at once if there are none.
+     *
+     * @param isGraceful whether their clients and leaderships first move to other nodes
+     */
+    protected final void stopGroups(boolean isGraceful, Runnable then) {
+        if (groupHost.beginStopping()) {
+            groupHost.stop(isGraceful).whenComplete((done, failure) -> then.run());
+        } else {
+            then.run();
+        }
+    }
+
+    /** Returns this node as the replica of its group. */
+    public final RunningReplica asReplica() {
+        return new ReplicaView();
+    }
+
+    @Override
+    public Groups groups() {
+        return clients().context().group().groups();
+    }
 
     protected abstract ProcessResources host();
 
@@ -193,7 +245,10 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {
-        return checked(currentCluster().changeMembers(change));
+        String refusal = clients().context().group().refusal(change);
+        return refusal == null
+                ? checked(currentCluster().changeMembers(change))
+                : CompletableFuture.failedFuture(new HuckException.Rejected(refusal));
     }
 
     @Override
@@ -225,9 +280,13 @@ public abstract class AbstractNode implements Node, Gateway {
 
     // ---- stopping
 
+    private boolean isOnNeededThread() {
+        return clients().runner().isOnEngineThread() || groupHost.isOnGroupThread();
+    }
+
     @Override
     public void awaitClose() throws InterruptedException {
-        if (clients().runner().isOnEngineThread()) {
+        if (isOnNeededThread()) {
             throw new IllegalStateException("a listener or callback can't call awaitClose(), because the node needs the"
                     + " thread " + Thread.currentThread().getName() + " to stop: wait on another thread");
         }
@@ -245,7 +304,7 @@ public abstract class AbstractNode implements Node, Gateway {
         } catch (OutOfMemoryError e) {
             fail(e);
         }
-        if (clients().runner().isOnEngineThread()) {
+        if (isOnNeededThread()) {
             return; // The node needs this thread to stop.
         }
         boolean interrupted = false;
@@ -411,6 +470,8 @@ public abstract class AbstractNode implements Node, Gateway {
             // As if open() itself had failed: the exception is reported once, to the caller that waits for the node.
             LOG.info("this node stops: it failed to start");
             LOG.debug("cause:", cause);
+        } else if (cause instanceof HuckException.Stopped && REPLICA_STOPPED.equals(cause.getMessage())) {
+            LOG.debug("the replica stops");
         } else if (cause instanceof HuckException.Stopped) {
             LOG.info("this node stops: {}", cause.getMessage());
         } else if (cause instanceof IOException || cause instanceof HuckException) {
@@ -434,6 +495,43 @@ public abstract class AbstractNode implements Node, Gateway {
                     : new HuckException.StorageFailed("ERR the node stopped: " + IoErrors.describe(cause), cause);
         } catch (OutOfMemoryError e) {
             return noMemory;
+        }
+    }
+
+    private final class ReplicaView implements RunningReplica {
+        @Override
+        public Node node() {
+            return AbstractNode.this;
+        }
+
+        @Override
+        public SharedConnectionContext context() {
+            return clients().context();
+        }
+
+        @Override
+        public StateMachineRunner runner() {
+            return clients().runner();
+        }
+
+        @Override
+        public Gateway gateway() {
+            return AbstractNode.this;
+        }
+
+        @Override
+        public void stop() {
+            shutdown();
+        }
+
+        @Override
+        public void kill() {
+            fail(new HuckException.Stopped(REPLICA_STOPPED));
+        }
+
+        @Override
+        public CompletionStage<Void> stopped() {
+            return closed;
         }
     }
 }

@@ -32,6 +32,7 @@ import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
@@ -58,6 +59,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     private final MachineSource machines;
     private final SnapshotStore snapshots;
     private final Runnable shutdown;
+    private final GroupContext group;
     private final MachineMetricsReader machineMetrics = new MachineMetricsReader();
     // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
     // node.
@@ -73,9 +75,15 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @param machines creates new state machine instances
      * @param snapshots the stored snapshots of the state machine
      * @param shutdown starts stopping the node, without waiting for the end
+     * @param group connects the server to the node's other groups
      */
     public ClientServingComponents(
-            ProcessResources host, MachineSource machines, SnapshotStore snapshots, Runnable shutdown) {
+            ProcessResources host,
+            MachineSource machines,
+            SnapshotStore snapshots,
+            Runnable shutdown,
+            GroupContext group) {
+        this.group = group;
         this.shutdown = shutdown;
         this.host = host;
         this.machines = machines;
@@ -100,7 +108,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
             machines.close();
             throw e;
         }
-        return new ClientServingComponents(host, machines, snapshots, shutdown);
+        return new ClientServingComponents(host, machines, snapshots, shutdown, GroupContext.NONE);
     }
 
     /** Closes a state on disk after {@link #open} has failed. */
@@ -233,7 +241,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 host.transport().commands(),
                 host.transport().settings());
         ServerWiring opened =
-                new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters);
+                new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters, group);
         commands.check(opened.context().machine());
         wiring = opened;
         Path backupDirectory = host.options().backupDirectory().orElse(null);
@@ -252,7 +260,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @return the handler that receives the connection's commands
      */
     public Session connected(ClientConnection connection) {
-        return new ClientHandler(connection, context(), runner());
+        return group.openSession(connection, routed -> new ClientHandler(routed, context(), runner()));
     }
 
     /** Opens an in-process client with all permissions. */
@@ -318,7 +326,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return wiring().replicatedClients();
     }
 
-    private SharedConnectionContext context() {
+    SharedConnectionContext context() {
         return wiring().context();
     }
 

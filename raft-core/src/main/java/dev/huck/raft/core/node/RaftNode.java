@@ -2,14 +2,21 @@ package dev.huck.raft.core.node;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MemberReport;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.group.GroupEngine;
+import dev.huck.raft.core.group.GroupHost;
+import dev.huck.raft.core.group.ReplicaSetup;
+import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.offline.BackupRestorer;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -59,6 +66,15 @@ public final class RaftNode extends AbstractNode {
      * @return the running node
      */
     public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> supplier) {
+        return open(environment, options, supplier, null);
+    }
+
+    /** @param replica the setup of a replica of another group; null for a node with its default group */
+    private static RaftNode open(
+            NodeEnvironment environment,
+            Options options,
+            Supplier<? extends Machine> supplier,
+            @Nullable ReplicaSetup replica) {
         OpenedResources opened = new OpenedResources();
         try {
             opened.transport = environment.openTransport();
@@ -101,8 +117,14 @@ public final class RaftNode extends AbstractNode {
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
             ForcedClusterMarker.appendFirstCommandIfMarked(
                     environment, opened.log, snapshots, record.storeId(), machines);
-            RaftNode node = new RaftNode(environment, options, machines, opened, record, snapshots);
+            RaftNode node = new RaftNode(environment, options, machines, opened, record, snapshots, replica);
+            if (replica == null) {
+                node.attachGroups(node.new RaftGroupEngine(), supplier);
+            }
             node.start();
+            if (replica == null) {
+                node.groupHost().start();
+            }
             return node;
         } catch (IOException e) {
             opened.close();
@@ -152,11 +174,16 @@ public final class RaftNode extends AbstractNode {
             MachineSource machines,
             OpenedResources opened,
             NodeRecord record,
-            SnapshotStore snapshots)
+            SnapshotStore snapshots,
+            @Nullable ReplicaSetup replica)
             throws IOException {
         this.record = record;
-        this.host = ProcessResources.of(environment, options, Objects.requireNonNull(opened.transport));
-        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown);
+        Transport transport = Objects.requireNonNull(opened.transport);
+        this.host = replica == null
+                ? ProcessResources.of(environment, options, transport)
+                : replica.node().forReplica(environment, options, transport);
+        this.clients = new ClientServingComponents(
+                host, machines, snapshots, this::shutdown, replica == null ? groupHost() : replica.group());
         clients.acceptClientsWhileLoading(this, record.nodeId(), record.storeId());
         this.loop = new RaftEventLoop(
                 host,
@@ -195,6 +222,11 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public boolean received(byte[] frame, Consumer<String> sender) {
+        if (host.environment().replica() == null && GroupHost.isForGroups(frame)) {
+            // A frame for a replica that is gone must not make the sender give up the link, which all groups share.
+            groupHost().received(frame, sender);
+            return true;
+        }
         // A starting node drops frames. Its peers repeat them, as for a node that is down.
         return clients.isStarting() || loop.received(frame, sender);
     }
@@ -202,6 +234,7 @@ public final class RaftNode extends AbstractNode {
     @Override
     public void unreachable(String address) {
         loop.unreachable(address);
+        groupHost().unreachable(address);
     }
 
     @Override
@@ -257,7 +290,7 @@ public final class RaftNode extends AbstractNode {
     @Override
     public CompletionStage<Void> shutdown() {
         if (closing.compareAndSet(false, true)) {
-            clients.runWhenStarted(() -> loop.shutDownGracefully(this::stop));
+            clients.runWhenStarted(() -> stopGroups(true, () -> loop.shutDownGracefully(this::stop)));
         }
         return closed();
     }
@@ -274,6 +307,9 @@ public final class RaftNode extends AbstractNode {
     protected void abort(Throwable cause) {
         logFailure(cause);
         loop.execute(this::stop);
+        if (groupHost().beginStopping()) {
+            groupHost().stop(false);
+        }
     }
 
     private void stop() {
@@ -293,6 +329,14 @@ public final class RaftNode extends AbstractNode {
         if (!ending.compareAndSet(false, true)) {
             return;
         }
+        if (groupHost().beginStopping()) {
+            stopGroups(false, () -> closeResources(closeFailure));
+        } else {
+            closeResources(closeFailure); // A lambda would need memory.
+        }
+    }
+
+    private void closeResources(@Nullable Throwable closeFailure) {
         try {
             host.stop();
         } catch (RuntimeException | Error e) {
@@ -309,6 +353,45 @@ public final class RaftNode extends AbstractNode {
             loop.ended(problem);
         } finally {
             host.close();
+        }
+    }
+
+    /** Runs each group as a further instance of this class, and sends the relay's frames through the node's transport. */
+    private final class RaftGroupEngine implements GroupEngine {
+        private static final int MAX_REPLICAS_PER_NODE = 1024;
+
+        @Override
+        public int maxReplicasPerNode() {
+            return MAX_REPLICAS_PER_NODE;
+        }
+
+        @Override
+        public CompletionStage<Void> requireSupport() {
+            List<String> older = status().members().stream()
+                    .filter(member -> member.protocol().newest() < GroupDirectory.MIN_PROTOCOL)
+                    .map(MemberInfo::id)
+                    .toList();
+            return older.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(new HuckException.Rejected(
+                            "ERR groups need all nodes to run a newer version of Huck: update "
+                                    + String.join(", ", older)));
+        }
+
+        @Override
+        public void markInUse() {
+            loop.markGroupsInUse();
+        }
+
+        @Override
+        public RunningReplica open(ReplicaSetup setup) {
+            return RaftNode.open(setup.environment(), setup.options(), setup.machine(), setup)
+                    .asReplica();
+        }
+
+        @Override
+        public void send(String address, Lane lane, byte[] frame) {
+            host.transport().send(address, lane, frame);
         }
     }
 }

@@ -34,12 +34,13 @@ class CorePackageLayersTest {
             "server", Set.of("model", "platform", "engine"),
             "replica", Set.of("model", "platform", "consensus", "engine"),
             "offline", Set.of("model", "platform", "consensus", "server", "replica"),
-            "node", Set.of("platform", "consensus", "engine", "server", "replica", "offline"));
+            "group", Set.of("model", "platform", "engine", "server", "replica"),
+            "node", Set.of("model", "group", "platform", "consensus", "engine", "server", "replica", "offline"));
 
     /** All packages that contain classes, from the bottom to the top. */
     private static final List<String> ORDER = List.of(
             """
-            model.cluster model.entry model.message
+            model.cluster model.entry model.group model.message
             platform.env platform.storage platform.memory platform.jvm platform.archive
             consensus consensus.invariant
             engine engine.reply
@@ -48,6 +49,7 @@ class CorePackageLayersTest {
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
             replica.proposal replica.blocking replica.forwarding replica.loop
             offline
+            group.env group.connection group.relay group.routing group.placement group
             node.backup node"""
                     .split("\\s+"));
 

@@ -32,6 +32,7 @@ import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
@@ -156,7 +157,15 @@ public final class CommandProcessingFixture {
         PeerMessenger peers = new PeerMessenger(
                 1, new DataDirectoryIncarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new NodeMetrics());
         wiring = new ServerWiring(
-                host, MachineSource.inHeap(machineOrDefault), snapshots, loop, loop, peers, builtIns, counters);
+                host,
+                MachineSource.inHeap(machineOrDefault),
+                snapshots,
+                loop,
+                loop,
+                peers,
+                builtIns,
+                counters,
+                GroupContext.NONE);
         context = wiring.context();
         machines = wiring.runner();
     }

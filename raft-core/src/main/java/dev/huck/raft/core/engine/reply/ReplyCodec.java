@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * in the table of client sessions. Each reply is a sequence of encoded calls of {@link Reply}, because only the
  * client's node knows the client's version of RESP. A call that rejects its arguments writes nothing.
  */
-public final class ReplyCodec implements ReplySink {
+public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
     private static final int SIMPLE = 1;
     private static final int ERROR = 2;
     private static final int INTEGER = 3;
@@ -35,6 +35,9 @@ public final class ReplyCodec implements ReplySink {
     private static final int ENTRIES = 16;
     private static final int ENTRY = 17;
     private static final int FAILURE = 18;
+
+    /** Only an {@link OutputRecorder} writes this type, so older nodes never read it. */
+    private static final int PUSH = 19;
 
     /**
      * The overhead counted for each call in addition to its bytes, because the node that replays the call keeps an
@@ -102,7 +105,7 @@ public final class ReplyCodec implements ReplySink {
     /** Returns the complete replies written since the last call. */
     public List<byte[]> take() {
         List<byte[]> replies = List.copyOf(complete);
-        rewind(0);
+        discardFrom(0);
         return replies;
     }
 
@@ -127,6 +130,7 @@ public final class ReplyCodec implements ReplySink {
                 case NIL -> to.nil();
                 case NIL_ARRAY -> to.nilArray();
                 case ARRAY -> to.array(in.getInt());
+                case PUSH -> ((ReplySink) to).push(in.getInt());
                 case MAP -> to.map(in.getInt());
                 case SET -> to.set(in.getInt());
                 case PAIRS -> to.pairs(in.getInt());
@@ -159,6 +163,12 @@ public final class ReplyCodec implements ReplySink {
     /** Whether an encoded reply is an error with any code. */
     public static boolean isError(byte[] reply) {
         return reply[0] == ERROR;
+    }
+
+    /** Returns the message of an encoded error of the node or the state machine; null for any other reply. */
+    public static @Nullable String errorOf(byte[] reply) {
+        boolean isError = reply.length > 0 && (reply[0] == ERROR || reply[0] == FAILURE);
+        return isError ? text(ByteBuffer.wrap(reply).position(1)) : null;
     }
 
     private static String text(ByteBuffer in) {
@@ -225,7 +235,7 @@ public final class ReplyCodec implements ReplySink {
         isLastReplaced = replacementError != null;
         complete.add(reply);
         completeBytes += reply.length;
-        rewind(completeBytes);
+        discardFrom(completeBytes);
     }
 
     /** Encodes an error reply that comes from the node, not from the state machine. */
@@ -279,6 +289,15 @@ public final class ReplyCodec implements ReplySink {
     @Override
     public void array(int size) {
         call(ARRAY, 4, size, to -> to.putInt(size));
+    }
+
+    final void encodePush(int size) {
+        call(PUSH, 4, size, to -> to.putInt(size));
+    }
+
+    /** Returns the last complete reply since {@link #take}; null if there is none. */
+    final byte @Nullable [] last() {
+        return complete.isEmpty() ? null : complete.get(complete.size() - 1);
     }
 
     @Override
@@ -339,6 +358,10 @@ public final class ReplyCodec implements ReplySink {
 
     @Override
     public void rewind(int mark) {
+        discardFrom(mark);
+    }
+
+    private void discardFrom(int mark) {
         while (completeBytes > mark) {
             completeBytes -= complete.remove(complete.size() - 1).length;
         }

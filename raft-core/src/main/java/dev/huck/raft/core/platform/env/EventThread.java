@@ -24,6 +24,11 @@ public interface EventThread {
         return false;
     }
 
+    /** Whether this thread shares a real thread, which is running a task of another group. May be called by any thread. */
+    default boolean isUsedByAnother() {
+        return false;
+    }
+
     /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for the thread to end. */
     void close();
 

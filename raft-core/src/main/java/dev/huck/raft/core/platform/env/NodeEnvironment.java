@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's sources of nondeterminism: in production, threads, clocks, files and sockets; in the simulator, one thread
@@ -138,6 +139,47 @@ public interface NodeEnvironment extends AutoCloseable {
      * @throws IOException if the port can't be bound
      */
     Transport openTransport() throws IOException;
+
+    /** @return the replica that this environment belongs to; null for a node, and thus for its default group */
+    default @Nullable ReplicaIdentity replica() {
+        return null;
+    }
+
+    /** @return the number of processors, by which thread pools are sized */
+    default int processors() {
+        return 1;
+    }
+
+    /**
+     * Lists the folders of this node's replicas of other groups.
+     *
+     * @return the names, in alphabetical order
+     * @throws IOException if they can't be read
+     */
+    default List<String> replicaFolders() throws IOException {
+        return List.of();
+    }
+
+    /**
+     * Opens the folder of a replica, and creates it durably if it is missing.
+     *
+     * @param folder the folder's name
+     * @return an environment of which only the disk, the log, the state folder and the random generator are used
+     * @throws IOException if the folder can't be opened
+     */
+    default NodeEnvironment openReplicaFolder(String folder) throws IOException {
+        throw new IOException("this environment has no folders for groups");
+    }
+
+    /**
+     * Deletes the folder of a replica, which is not open, with all its content.
+     *
+     * @param folder the folder's name
+     * @throws IOException if the operation failed
+     */
+    default void deleteReplicaFolder(String folder) throws IOException {
+        throw new IOException("this environment has no folders for groups");
+    }
 
     /** Ends the event threads and unlocks the directory. Idempotent. */
     @Override

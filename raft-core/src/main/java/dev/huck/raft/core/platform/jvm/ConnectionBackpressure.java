@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Counts one connection's commands in progress and their memory, and stops reading from the connection while there are
@@ -16,7 +17,7 @@ public final class ConnectionBackpressure {
      */
     public static final int MAX_OPERATIONS = 4096;
 
-    private final ClientConnection connection;
+    private final Consumer<Boolean> reading;
     private final ClientMemoryBudget budget;
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong reservedBytes = new AtomicLong();
@@ -28,7 +29,12 @@ public final class ConnectionBackpressure {
     private volatile boolean suspended;
 
     public ConnectionBackpressure(ClientConnection connection, ClientMemoryBudget budget) {
-        this.connection = connection;
+        this(budget, connection::setReading);
+    }
+
+    /** Creates the backpressure of a connection whose reading is paused and resumed by the given function. */
+    public ConnectionBackpressure(ClientMemoryBudget budget, Consumer<Boolean> reading) {
+        this.reading = reading;
         this.budget = budget;
     }
 
@@ -100,7 +106,7 @@ public final class ConnectionBackpressure {
             return;
         }
         // The order matters: a thread that sees the flag and resumes reading does so after reading was stopped here.
-        connection.setReading(false);
+        reading.accept(false);
         paused.set(true);
         resumeIfDrained();
     }
@@ -111,7 +117,7 @@ public final class ConnectionBackpressure {
      */
     public void suspendReading() {
         suspended = true;
-        connection.setReading(false);
+        reading.accept(false);
     }
 
     /** Resumes reading from the connection as soon as its load allows. */
@@ -127,7 +133,7 @@ public final class ConnectionBackpressure {
                 && outstanding.get() <= MAX_OPERATIONS / 2
                 && reservedBytes.get() <= budget.connectionLimit() / 2
                 && paused.compareAndSet(true, false)) {
-            connection.setReading(true);
+            reading.accept(true);
         }
     }
 }

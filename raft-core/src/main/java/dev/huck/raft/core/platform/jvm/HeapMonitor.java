@@ -70,7 +70,7 @@ public final class HeapMonitor {
         boolean due = full
                 ? since
                         > Math.max(
-                                applied > collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS,
+                                applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS,
                                 GC_INTERVAL_FACTOR * lastGcNanos)
                 : heap.used() > heap.max() / 100 * (since >= GC_INTERVAL_FACTOR * lastGcNanos ? 75 : 80);
         if (due) {

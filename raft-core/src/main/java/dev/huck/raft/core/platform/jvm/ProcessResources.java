@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources that exist once per process, however many Raft groups the process runs.
+ * The resources of a node. A replica of another group has its own instance, with views of the node's resources.
  *
  * @param environment clocks, threads, randomness and the locked directory
  * @param options of the node
@@ -47,6 +47,20 @@ public record ProcessResources(
                         .orElse(null));
     }
 
+    /** Creates the resources of a replica of another group, which shares this node's memory budget and heap monitor. */
+    public ProcessResources forReplica(NodeEnvironment replica, Options replicaOptions, Transport replicaTransport) {
+        EventThread replicaFiles = replica.newThread("files");
+        return new ProcessResources(
+                replica,
+                replicaOptions,
+                replicaTransport,
+                replicaFiles,
+                budget,
+                new NodeMetrics(),
+                new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
+                heap);
+    }
+
     /**
      * Starts monitoring the disk space.
      *
@@ -64,7 +78,7 @@ public record ProcessResources(
 
     /** Like {@link #stop}, but leaves the transport open. */
     public void stopThreads() {
-        if (heap != null) {
+        if (heap != null && environment.replica() == null) {
             heap.stop();
         }
         files.close();

@@ -14,6 +14,7 @@ import dev.huck.raft.core.platform.env.DiskSpace;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,6 +130,37 @@ public final class ProductionEnvironment implements NodeEnvironment {
     @Override
     public Path stateFolder() throws IOException {
         return disk.createFolder(FileSystemDisk.STATE_FOLDER);
+    }
+
+    @Override
+    public int processors() {
+        return Runtime.getRuntime().availableProcessors();
+    }
+
+    @Override
+    public List<String> replicaFolders() throws IOException {
+        Path parent = options.directory().resolve(ReplicaIdentity.PARENT_FOLDER);
+        if (!Files.isDirectory(parent)) {
+            return List.of();
+        }
+        try (Stream<Path> list = Files.list(parent)) {
+            return list.filter(Files::isDirectory)
+                    .map(path -> path.getFileName().toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    public NodeEnvironment openReplicaFolder(String folder) throws IOException {
+        Path path = disk.createFolder(ReplicaIdentity.PARENT_FOLDER).resolve(folder);
+        return new ProductionEnvironment(options.toBuilder().directory(path).build(), failed);
+    }
+
+    @Override
+    public void deleteReplicaFolder(String folder) throws IOException {
+        FileSystemDisk.deleteAll(
+                options.directory().resolve(ReplicaIdentity.PARENT_FOLDER).resolve(folder));
     }
 
     @Override

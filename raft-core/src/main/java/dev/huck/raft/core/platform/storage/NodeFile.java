@@ -46,6 +46,7 @@ public final class NodeFile implements AutoCloseable {
     private Disk.@Nullable File file;
     private long sequence;
     private volatile @Nullable NodeRecord record;
+    private volatile boolean hasGroups;
     private boolean failed;
 
     private NodeFile(Disk disk, Disk.@Nullable File file, @Nullable NodeFileSlot newest) {
@@ -53,6 +54,17 @@ public final class NodeFile implements AutoCloseable {
         this.file = file;
         this.sequence = newest == null ? 0 : newest.sequence();
         this.record = newest == null ? null : newest.record();
+        this.hasGroups = newest != null && newest.hasGroups();
+    }
+
+    /** Whether this node's cluster has had a second group. Thread-safe. */
+    public boolean hasGroups() {
+        return hasGroups;
+    }
+
+    /** Makes later writes use a format that builds without groups refuse. Thread-safe. */
+    public void markGroups() {
+        hasGroups = true;
     }
 
     /**
@@ -215,7 +227,7 @@ public final class NodeFile implements AutoCloseable {
             throw new IOException("an earlier write to the file " + NAME + " failed, so no more writes are accepted");
         }
         failed = true;
-        byte[] slot = new NodeFileSlot(sequence + 1, changed).encode();
+        byte[] slot = new NodeFileSlot(sequence + 1, changed, hasGroups).encode();
         Disk.File existing = file;
         if (existing == null) {
             file = create(slot);

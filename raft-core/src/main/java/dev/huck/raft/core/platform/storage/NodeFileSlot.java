@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence increases by one with every write
  * @param record the record
  */
-record NodeFileSlot(long sequence, NodeRecord record) {
+record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
     /** A slot's size and alignment on disk, which is the unit that most devices write atomically. */
     static final int SIZE = 4096;
 
@@ -30,6 +30,10 @@ record NodeFileSlot(long sequence, NodeRecord record) {
 
     private static final long MAGIC = 0x4855434b4e4f4445L; // "HUCKNODE"
     private static final int FORMAT = 3;
+
+    /** The format of a node whose cluster has groups. It has the same fields, but builds without groups refuse it. */
+    private static final int FORMAT_WITH_GROUPS = 4;
+
     private static final int CHECKSUM_AT = SIZE - 4;
     private static final int FOUNDED = 1;
     private static final int CLEAN = 2;
@@ -37,7 +41,7 @@ record NodeFileSlot(long sequence, NodeRecord record) {
 
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(SIZE);
-        out.putLong(MAGIC).putInt(FORMAT).putLong(sequence);
+        out.putLong(MAGIC).putInt(hasGroups ? FORMAT_WITH_GROUPS : FORMAT).putLong(sequence);
         out.putLong(record.clusterId()).putLong(record.storeId());
         out.putLong(record.hardState().term()).putLong(record.hardState().vote());
         out.putLong(record.incarnation().number()).putLong(record.incarnation().run());
@@ -68,8 +72,9 @@ record NodeFileSlot(long sequence, NodeRecord record) {
             return null;
         }
         int format = in.getInt();
-        if (format != FORMAT) {
-            throw new IOException("the file node has format " + format + "; this version of Huck reads " + FORMAT);
+        if (format != FORMAT && format != FORMAT_WITH_GROUPS) {
+            throw new IOException("the file node has format " + format + "; this version of Huck reads " + FORMAT
+                    + " and " + FORMAT_WITH_GROUPS);
         }
         long sequence = in.getLong();
         long clusterId = in.getLong();
@@ -103,7 +108,8 @@ record NodeFileSlot(long sequence, NodeRecord record) {
                         trusted,
                         bootId,
                         durability,
-                        seen));
+                        seen),
+                format == FORMAT_WITH_GROUPS);
     }
 
     private static int checksum(byte[] slot) {

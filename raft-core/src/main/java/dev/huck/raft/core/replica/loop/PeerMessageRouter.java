@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage;
@@ -45,6 +46,10 @@ final class PeerMessageRouter implements PeerMessage.Handler {
     @Override
     public void on(JoinMessage.JoinRequest request) {
         group.bootstrap.onMessageFrom(sender, envelope.clusterId());
+        if (group.file.hasGroups() && request.member().versions().protocolMax() < GroupDirectory.MIN_PROTOCOL) {
+            group.membershipRequests.refuseWithoutGroups(request.member());
+            return;
+        }
         // If the request was forwarded, the forwarding node has already verified its sender.
         if (request.forwarded()
                 || group.incarnations.isAuthentic(envelope, request.member().storeId(), group.raft.configuration())) {

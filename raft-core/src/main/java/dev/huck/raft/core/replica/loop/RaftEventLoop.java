@@ -103,6 +103,14 @@ public final class RaftEventLoop {
         checkJoin();
     }
 
+    /** Raises the format of the node file, so that builds without groups refuse the directory. Thread-safe. */
+    public void markGroupsInUse() {
+        if (!group.file.hasGroups()) {
+            group.file.markGroups();
+            group.writer.changeRecord(record -> record);
+        }
+    }
+
     /** Reports a process-wide event to this node's listener. Thread-safe. */
     public void publishEvent(NodeEvent event) {
         group.observer.publish(event);
@@ -326,6 +334,9 @@ public final class RaftEventLoop {
                     step(new RaftEvent.DiskStalled());
                 }
                 group.machine.checkForStuckCommand(environment.nanoTime());
+                if (group.machine.isDelayedByAnotherGroup()) {
+                    raft.restartApplyTimeout(environment.nanoTime());
+                }
                 raft.wake(environment.nanoTime());
                 executeEffects();
                 mailbox.wake(); // Requests that did not wake the event loop are handled at this tick at the latest.

@@ -15,6 +15,7 @@ import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftGroupComponents {
     final ProcessResources host;
+    final NodeFile file;
     final NodeRecord record;
     final Raft raft;
     final EventThread thread;
@@ -119,6 +121,9 @@ final class RaftGroupComponents {
         NodeRecord known = log.record();
         this.peers = new PeerMessenger(
                 known.storeId(), known.incarnation(), known.address(), host.transport(), known.clusterId(), metrics);
+        ReplicaIdentity replica = environment.replica();
+        this.peers.setGroupId(replica == null ? 0 : replica.groupId());
+        this.file = file;
         this.cluster = new RaftClusterAdmin(this, loop);
         this.settings = new LocalClusterSettings(options);
         this.observer = new EventLoopObserver(environment, options, known.storeId(), peers, metrics);

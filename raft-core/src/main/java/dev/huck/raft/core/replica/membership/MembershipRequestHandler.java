@@ -175,6 +175,14 @@ public final class MembershipRequestHandler {
         admit(newcomer, step(newcomer, view.configuration()));
     }
 
+    /** Refuses a node whose build has no groups, because it could not apply this cluster's log. */
+    public void refuseWithoutGroups(Member newcomer) {
+        String error = "ERR this cluster has groups, which the node at " + newcomer.address()
+                + " does not support: start it with the build that the others run";
+        reply(newcomer, false, error);
+        onInvitationDeclined(new JoinReply(newcomer.storeId(), false, error), newcomer.address());
+    }
+
     /** Returns other members with the same id or address as the new node. */
     private static List<Member> conflictingMembers(Member newcomer, Configuration configuration) {
         return configuration.members().stream()

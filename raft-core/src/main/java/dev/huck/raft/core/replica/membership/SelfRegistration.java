@@ -105,7 +105,7 @@ public final class SelfRegistration {
         thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
         if (configuration.member(self.storeId()) != null) {
             announce();
-        } else if (!configuration.members().isEmpty()) {
+        } else if (!configuration.members().isEmpty() && environment.replica() == null) {
             LOG.warn(
                     "this node is not a member in its newest configuration ({}): waiting to hear from one of the"
                             + " members. If it was removed, empty its directory and start it with --join",
@@ -124,7 +124,7 @@ public final class SelfRegistration {
                             ? ""
                             : ", for at most " + options.joinTimeout().toMillis() + " ms");
             askToJoin();
-        } else {
+        } else if (environment.replica() == null) {
             LOG.warn(
                     "this node has never joined a cluster and waits to be invited to one: start it with --join and"
                             + " the address of a member, or run RAFTADDPEER {} at the leader; to create a new cluster,"

@@ -35,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * frames, and refuses those meant for another node or cluster.
  */
 public final class PeerMessenger implements StateDigestChannel {
-    /** The id of the Raft group; a node has exactly one group. */
-    private static final long GROUP_ID = 0;
 
     /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
     public static final int MAX_ADDRESS_LENGTH = 300;
@@ -60,6 +58,7 @@ public final class PeerMessenger implements StateDigestChannel {
     private final Map<String, String> refused = new ConcurrentHashMap<>();
     private volatile Configuration configuration = Configuration.EMPTY;
     private volatile long clusterId;
+    private volatile long groupId;
 
     public PeerMessenger(
             long self,
@@ -84,6 +83,11 @@ public final class PeerMessenger implements StateDigestChannel {
     @Override
     public void send(String to, long receiver, DigestMessage message) {
         send(to, receiver, (PeerMessage) message);
+    }
+
+    /** Sets the id of a group other than the default group; call before sending. */
+    public void setGroupId(long id) {
+        groupId = id;
     }
 
     /** Sets the newest protocol version to use; call before sending. */
@@ -180,7 +184,7 @@ public final class PeerMessenger implements StateDigestChannel {
     /** Sends a message to an address. The receiver is a store id, or 0 for whichever node runs there. */
     public void send(String to, long receiver, PeerMessage message) {
         List<ByteBuffer> frame = PeerCodec.encodeInParts(new PeerEnvelope(
-                clusterId, GROUP_ID, receiver, address, incarnation, heard.applyAsLong(receiver), message));
+                clusterId, groupId, receiver, address, incarnation, heard.applyAsLong(receiver), message));
         metrics.add(MessageCounterNames.of(message.getClass()).sent(), 1);
         for (ByteBuffer part : frame) {
             metrics.add("peer_bytes_sent", part.remaining());
@@ -227,7 +231,7 @@ public final class PeerMessenger implements StateDigestChannel {
             refuse("?", "a sender's address of more than " + MAX_ADDRESS_LENGTH + " characters");
             return true;
         }
-        if (envelope.groupId() != GROUP_ID) {
+        if (envelope.groupId() != groupId) {
             refuse(envelope.senderAddress(), "group " + envelope.groupId() + ", which does not exist here");
             return true;
         }

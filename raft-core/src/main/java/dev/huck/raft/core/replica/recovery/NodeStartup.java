@@ -15,8 +15,10 @@ import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -55,7 +57,10 @@ public final class NodeStartup {
         NodeRecord record = abandonedCluster ? null : before;
         String boot = environment.bootId();
         if (record == null) {
-            boolean joins = options.join().isPresent() || options.discover().isPresent();
+            ReplicaIdentity replica = environment.replica();
+            boolean joins = options.join().isPresent()
+                    || options.discover().isPresent()
+                    || (replica != null && !replica.isFounder());
             if (options.learner() && !joins) {
                 throw new HuckException.StartFailed(
                         "ERR a learner can't create a cluster: name a member of the one to join (--join)", null);
@@ -82,6 +87,12 @@ public final class NodeStartup {
                     boot,
                     options.durability(),
                     Map.of());
+        }
+        if (file.hasGroups() && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
+            throw new HuckException.StartFailed(
+                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
+                            + ": omit --protocol-max",
+                    null);
         }
         if (options.id().isPresent() && !options.id().get().equals(record.nodeId())) {
             throw new HuckException.StartFailed(

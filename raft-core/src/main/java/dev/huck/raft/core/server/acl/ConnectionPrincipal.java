@@ -67,6 +67,24 @@ public final class ConnectionPrincipal {
         return copy;
     }
 
+    /**
+     * The outcome of a connection's last login.
+     *
+     * @param user the user's name
+     * @param usedStartupPassword whether the client has all permissions, because it knew the node's startup password
+     * @param hasLoggedIn whether the client is authenticated as the user
+     */
+    public record Login(String user, boolean usedStartupPassword, boolean hasLoggedIn) {}
+
+    public Login currentLogin() {
+        return new Login(name, usedStartupPassword, hasLoggedIn);
+    }
+
+    /** Adopts a login that was checked for the same client, on this or another node. */
+    public void restore(Login login) {
+        switchUser(login.user(), login.usedStartupPassword(), login.hasLoggedIn());
+    }
+
     private void resolveUser() {
         user = authenticator.user(name, cachedTable);
         hasAllPermissions = usedStartupPassword || (user != null && user.hasAllPermissions());

@@ -135,6 +135,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final ReadBarrier readBarrier;
     private final KeyTracker keyTracker;
     private final StaleCacheWatchdog cacheWatchdog;
+    private final PublishedGroupDirectory directory = new PublishedGroupDirectory();
     private final StallTimer batchTimer = new StallTimer();
     private final StallTimer callbackTimer = new StallTimer();
     /** Whether the applied position has changed in the current batch. */
@@ -330,6 +331,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             state.restoreNewest();
             appliedIndex = state.index();
             users.applied(state.index(), state.users());
+            directory.applied(state);
         } catch (HuckException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -483,6 +485,21 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Returns a stage that completes when the state has all writes that were acknowledged before. Thread-safe. */
     public CompletionStage<Void> readBarrier() {
         return readBarrier.pass();
+    }
+
+    /** Like {@link #readBarrier()}, with another timeout. Thread-safe. */
+    public CompletionStage<Void> readBarrier(long timeoutNanos) {
+        return readBarrier.passWithin(timeoutNanos);
+    }
+
+    /** Returns the directory of groups. Thread-safe. */
+    public PublishedGroupDirectory directory() {
+        return directory;
+    }
+
+    @Override
+    public boolean isDelayedByAnotherGroup() {
+        return thread.isUsedByAnother();
     }
 
     /** Returns the reporter of this node's subscriber counts. State machine thread only. */
@@ -863,6 +880,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         public void changed() {
             positionChanged = true;
             users.applied(state.index(), state.users());
+            directory.applied(state);
         }
 
         @Override

@@ -32,13 +32,16 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +70,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
      * subcommand is overridden separately, and listed here by its full name, such as {@code memory|usage}.
      */
     private volatile Set<String> overridden = Set.of();
+
+    private volatile Map<String, UnaryOperator<Command>> groupCommands = Map.of();
 
     private final List<CommandSpec> transportCommands;
     private final CommandCatalog transports;
@@ -186,6 +191,11 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     }
 
     @Override
+    public @Nullable UnaryOperator<Command> groupCommand(String name) {
+        return groupCommands.get(name);
+    }
+
+    @Override
     public CommandLookup lookUp(Command command) {
         if (!knownNames.contains(command.name())) {
             return CommandLookup.NOT_FOUND; // The state machine's commands cost one hash lookup and no allocation.
@@ -230,6 +240,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                         : overriddenNames(name, declared))
                 .collect(Collectors.toUnmodifiableSet());
         refuseClashes(declared);
+        groupCommands = Map.copyOf(machine.groupCommands());
         List<String> shadowedCommands = declared.isEmpty() ? shadowedCommands(machine) : List.of();
         if (!shadowedCommands.isEmpty()) {
             String problem = "the machine has commands that never reach it, because the node answers them itself: "

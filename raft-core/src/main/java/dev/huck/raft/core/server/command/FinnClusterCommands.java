@@ -36,7 +36,8 @@ final class FinnClusterCommands {
                 this::addPeer);
         table.add(
                 admin("raftremovepeer", Arity.arity(1)).help("Removes a node from the cluster.", "address"),
-                okWhenDone(command -> remove(command.string(0))));
+                (client, command) ->
+                        okWhenDone(same -> remove(client, command.string(0))).submit(client, command));
         table.add(
                 admin("raftsnapshot", Arity.arity(0)).help("Takes a snapshot now."),
                 okWhenDone(command -> cluster.snapshot()));
@@ -77,11 +78,11 @@ final class FinnClusterCommands {
                 client.answerLater(() -> begin.apply(command).thenApply(done -> Reply::ok), command);
     }
 
-    private CompletionStage<?> remove(String member) {
+    private static CompletionStage<?> remove(ClientHandler client, String member) {
         return member.isEmpty()
                 ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
-                : cluster.changeMembers(
-                        MembershipChange.builder().remove(member).build());
+                : client.context()
+                        .changeMembers(MembershipChange.builder().remove(member).build());
     }
 
     private void addPeer(ClientHandler client, Command command) {
@@ -97,7 +98,7 @@ final class FinnClusterCommands {
             return;
         }
         MembershipChange added = (learner ? change.addLearner(address) : change.addVoter(address)).build();
-        client.answerLater(() -> cluster.changeMembers(added).thenApply(done -> Reply::ok), command);
+        client.answerLater(() -> client.context().changeMembers(added).thenApply(done -> Reply::ok), command);
     }
 
     private void leader(Reply reply) {

@@ -43,6 +43,7 @@ final class RaftSubcommands {
                 this::transfer);
         ReadConsistencyCommands.declare(table);
         ClientSessionCommands.declare(table);
+        GroupCommands.declare(table);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {
@@ -59,7 +60,7 @@ final class RaftSubcommands {
 
     private void change(ClientHandler client, Command command) {
         MembershipChange change = MembershipStepSyntax.parse(command);
-        client.answerLater(() -> cluster.changeMembers(change).thenApply(done -> Reply::ok), command);
+        client.answerLater(() -> client.context().changeMembers(change).thenApply(done -> Reply::ok), command);
     }
 
     private void configuration(Reply reply) {

@@ -16,7 +16,7 @@ import java.util.Locale;
  * {@code RAFT INDEX}, which returns the highest log index that a connection has seen, and {@code RAFT READ}, which sets
  * the connection's read consistency.
  */
-final class ReadConsistencyCommands {
+public final class ReadConsistencyCommands {
     private ReadConsistencyCommands() {}
 
     static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -45,7 +45,8 @@ final class ReadConsistencyCommands {
         client.reply(Reply::ok);
     }
 
-    private static ReadOptions options(Command command) {
+    /** Parses {@code RAFT READ}. */
+    public static ReadOptions options(Command command) {
         ReadOptions options = parseLevel(command.string(1));
         int at = 2;
         while (at + 1 < command.count()) {

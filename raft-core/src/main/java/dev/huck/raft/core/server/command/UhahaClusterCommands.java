@@ -69,7 +69,8 @@ final class UhahaClusterCommands {
                     MembershipChange change = step.apply(MembershipChange.builder(), requireNonEmpty(command, 2))
                             .build();
                     client.answerLater(
-                            () -> cluster.changeMembers(change).thenApply(done -> reply -> reply.text("1")), command);
+                            () -> client.context().changeMembers(change).thenApply(done -> reply -> reply.text("1")),
+                            command);
                 });
     }
 
@@ -85,7 +86,8 @@ final class UhahaClusterCommands {
         }
         MembershipChange.Builder change = MembershipChange.builder();
         MembershipChange added = (learner ? change.addLearner(address) : change.addVoter(address)).build();
-        client.answerLater(() -> cluster.changeMembers(added).thenApply(done -> reply -> reply.text("1")), command);
+        client.answerLater(
+                () -> client.context().changeMembers(added).thenApply(done -> reply -> reply.text("1")), command);
     }
 
     private static String requireNonEmpty(Command command, int argument) {

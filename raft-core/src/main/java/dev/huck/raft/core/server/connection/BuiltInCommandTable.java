@@ -1,6 +1,8 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Command;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table of the built-in commands, which the node answers itself with any state machine. A command is looked up in
@@ -25,4 +27,11 @@ public interface BuiltInCommandTable {
      * @return true if the command has the flag {@code while_full}
      */
     boolean servesWhileFull(Command command);
+
+    /**
+     * Returns the translation of a state machine's command that stands for a {@code RAFT GROUP} command; null for any other
+     * command. Thread-safe.
+     */
+    @Nullable
+    UnaryOperator<Command> groupCommand(String name);
 }

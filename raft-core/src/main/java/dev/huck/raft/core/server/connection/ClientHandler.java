@@ -1,11 +1,14 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
@@ -34,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +45,10 @@ import org.jspecify.annotations.Nullable;
  * built-in handler or to the {@link CommandRouter}. Connection's thread only, unless stated otherwise.
  */
 public final class ClientHandler
-        implements Session, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
+        implements CommandSession, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
+    public static final String NO_TRACKING_ERROR =
+            "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
+
     private final ClientConnection connection;
     private final SharedConnectionContext context;
     private final Replicator replicator;
@@ -87,6 +94,25 @@ public final class ClientHandler
     }
 
     /**
+     * Creates a handler for a client that is connected to this or another node, and has selected this group.
+     *
+     * @param isTrusted whether the client has all permissions; otherwise {@link #restore} sets its user
+     * @param seenIndex the highest log index that the client's earlier replies from this group have reflected
+     */
+    public static ClientHandler ofRouted(
+            ClientConnection connection,
+            SharedConnectionContext context,
+            StateMachineRunner runner,
+            boolean isTrusted,
+            long seenIndex) {
+        ClientHandler handler = isTrusted
+                ? new ClientHandler(connection, context, runner, 0, true, null)
+                : new ClientHandler(connection, context, runner);
+        handler.replies.highestIndexShown = seenIndex;
+        return handler;
+    }
+
+    /**
      * Creates a handler for any kind of client.
      *
      * @param principal the client's login state; null to grant all permissions
@@ -116,6 +142,74 @@ public final class ClientHandler
             context.counters().connected.incrementAndGet();
             context.counters().connections.increment();
         }
+    }
+
+    @Override
+    public ClientHandler handler() {
+        return this;
+    }
+
+    /** Returns what the client has chosen for this connection, with the given name and version of RESP. */
+    public ConnectionSettings settings(String name, int protocol) {
+        ConnectionPrincipal principal = caller.principal();
+        return new ConnectionSettings(
+                principal == null ? null : principal.currentLogin(),
+                name,
+                protocol,
+                database(),
+                caller.isNoTouch(),
+                router.isCacheable(),
+                router.readOptions());
+    }
+
+    /** Returns the settings that a connection has after {@link #reset}. */
+    public ConnectionSettings initialSettings() {
+        ConnectionPrincipal principal = caller.principalCopy();
+        if (principal != null) {
+            principal.logout();
+        }
+        return new ConnectionSettings(
+                principal == null ? null : principal.currentLogin(), "", 2, 0, false, true, ReadOptions.DEFAULT);
+    }
+
+    /** Applies settings to the following commands, except those that the {@link ClientConnection} provides. */
+    public void restore(ConnectionSettings settings) {
+        ConnectionPrincipal principal = caller.principal();
+        ConnectionPrincipal.Login login = settings.login();
+        if (principal != null && login != null) {
+            principal.restore(login);
+        }
+        caller.select(settings.database());
+        caller.noTouch(settings.isNoTouch());
+        router.setCacheable(settings.isCacheable());
+        router.setReadOptions(settings.reads());
+    }
+
+    /** Whether the connection has a transaction or a subscription, which would be lost with this handler. Thread-safe. */
+    public boolean hasConnectionState() {
+        ClientSubscriptions known = subscriptions;
+        return caller.hasAttachment()
+                || isSubscribed()
+                || (known != null && known.counts().monitors());
+    }
+
+    /** Returns the state machine's view of the client. */
+    public Caller caller() {
+        return caller;
+    }
+
+    /** Returns a supplier of in-process clients that act as the connection's current user. */
+    public Supplier<Client> clientsOfCurrentUser() {
+        return router.clientsOfCurrentUser();
+    }
+
+    /** Ends the client's blocked command, and returns a stage that tells whether a command was blocked. Thread-safe. */
+    public CompletionStage<Boolean> unblockSelf(boolean withError) {
+        CommandPosition waiting = replies.blockedCommandAnywhere();
+        return waiting == null
+                ? CompletableFuture.completedFuture(false)
+                : runner.write(InternalLogCommands.unblock(waiting, withError))
+                        .thenApply(result -> result.equals(new Result.Int(1)));
     }
 
     @Override
@@ -159,8 +253,30 @@ public final class ClientHandler
                 && !lookup.hasFlag("while_subscribed")) {
             error("ERR Can't execute '" + command.name() + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
                     + " RESET are allowed in this context");
-        } else if (!lookup.isFound() || !submitToNode(command, lookup, options)) {
+        } else if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(command)) {
             router.route(command, options);
+        }
+    }
+
+    /**
+     * Handles a state machine's command that stands for a {@code RAFT GROUP} command.
+     *
+     * @return false for any other command
+     */
+    private boolean submitAsGroupCommand(Command command) {
+        UnaryOperator<Command> translation = context.commands().groupCommand(command.name());
+        if (translation == null) {
+            return false;
+        }
+        try {
+            CommandSpec spec = context.machine().commands().spec(command);
+            if (spec != null) {
+                spec.accept(command);
+            }
+            return context.commands().submit(this, translation.apply(command));
+        } catch (RuntimeException e) {
+            error(ApplicationErrors.inRouting(command, e));
+            return true;
         }
     }
 
@@ -307,13 +423,18 @@ public final class ClientHandler
 
     @Override
     public boolean writes(Command command) {
+        return writes(command, context.machine());
+    }
+
+    /** Like {@link #writes(Command)}, for the given state machine. */
+    public boolean writes(Command command, Machine machine) {
         CommandLookup lookup = context.commands().lookUp(command);
         CommandSpec spec = lookup.spec();
         if (!lookup.isFound()) {
-            spec = context.machine().commands().spec(command);
+            spec = machine.commands().spec(command);
         }
         if (spec == null) {
-            return context.machine().commands().specs().isEmpty();
+            return machine.commands().specs().isEmpty();
         }
         return spec.flags().contains("write") || spec.flags().contains("may_replicate");
     }
@@ -353,7 +474,7 @@ public final class ClientHandler
             return true;
         }
         if (!context.machine().reportsKeys()) {
-            error("ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF");
+            error(NO_TRACKING_ERROR);
             return false;
         }
         ConnectionPrincipal principal = caller.principal();
@@ -511,7 +632,7 @@ public final class ClientHandler
      * are sent once the cluster counts the change. The connection's later commands wait until then.
      */
     public void changeSubscriptions(Consumer<ClientSubscriptions> task, Command command) {
-        if (connection instanceof SingleReplyConnection) {
+        if (SingleReplyConnection.includes(connection)) {
             error("ERR '" + command.name() + "' needs a connection to the node's port");
             return;
         }
@@ -610,9 +731,6 @@ public final class ClientHandler
         }
     }
 
-    /** Marks a connection that accepts exactly one reply per command and no pushed messages. */
-    interface SingleReplyConnection {}
-
     /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
     public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
         pipeline.enqueue(QueuedClientCommand.deferred(replies, starter), command);
@@ -704,8 +822,9 @@ public final class ClientHandler
         if (pipeline.isClosed()) {
             return;
         }
-        CommandPosition waiting =
-                other instanceof ClientHandler client ? client.replies.blockedCommandAnywhere() : null;
+        CommandPosition waiting = other instanceof CommandSession client
+                ? client.handler().replies.blockedCommandAnywhere()
+                : null;
         if (waiting == null) {
             reply(sink -> sink.integer(0));
         } else {

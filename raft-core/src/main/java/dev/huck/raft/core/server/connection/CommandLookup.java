@@ -19,7 +19,7 @@ public record CommandLookup(boolean isBuiltIn, @Nullable CommandSpec spec) {
     }
 
     /** Whether the command belongs to the node or its transport, and has the given flag. */
-    boolean hasFlag(String flag) {
+    public boolean hasFlag(String flag) {
         return spec != null && spec.flags().contains(flag);
     }
 }

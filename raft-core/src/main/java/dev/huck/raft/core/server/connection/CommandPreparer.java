@@ -12,7 +12,6 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.Objects;
 import java.util.concurrent.Callable;

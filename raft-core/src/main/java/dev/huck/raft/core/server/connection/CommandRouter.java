@@ -71,6 +71,21 @@ final class CommandRouter {
         defaultReadOptions = options;
     }
 
+    ReadOptions readOptions() {
+        return defaultReadOptions;
+    }
+
+    boolean isCacheable() {
+        return isCacheable;
+    }
+
+    /** Returns a supplier of in-process clients that act as the connection's current user. */
+    Supplier<Client> clientsOfCurrentUser() {
+        ConnectionPrincipal principal = caller.principalCopy();
+        String remote = connection.remote();
+        return () -> new LocalClient(context, runner, remote, true, principal);
+    }
+
     boolean isTracking() {
         return isTracking;
     }
@@ -197,9 +212,7 @@ final class CommandRouter {
     /** Hands the connection over to another protocol, once all earlier commands are answered. */
     private void takeOver(Command command) {
         Function<ByteConnection, ByteHandler> opener = Objects.requireNonNull(routing.opener());
-        ConnectionPrincipal principal = caller.principalCopy();
-        String remote = connection.remote();
-        Supplier<Client> client = () -> new LocalClient(context, runner, remote, true, principal);
+        Supplier<Client> client = clientsOfCurrentUser();
         replies.backpressure.suspendReading();
         QueuedClientCommand handOver = QueuedClientCommand.deferred(replies, () -> {
             replies.flushReplies();

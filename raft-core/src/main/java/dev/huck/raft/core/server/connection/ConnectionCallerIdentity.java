@@ -279,6 +279,11 @@ final class ConnectionCallerIdentity implements Caller {
         return transaction != null && transaction.queuedCommands() >= 0;
     }
 
+    /** Whether the state machine keeps an object for this connection. Thread-safe. */
+    boolean hasAttachment() {
+        return attachment != null;
+    }
+
     /** Returns the declared memory of the attachment. Thread-safe. */
     long attachmentBytes() {
         return attachmentBytes;

@@ -71,7 +71,7 @@ public final class ConnectionRegistry {
      * Disconnects the clients that have lost their user or a subscribed channel by an ACL change. State machine thread
      * only.
      */
-    void recheckPermissions() {
+    public void recheckPermissions() {
         aclClients.forEach(RegisteredClient::recheckPermissions);
     }
 

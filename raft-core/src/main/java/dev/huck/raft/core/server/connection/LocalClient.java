@@ -13,7 +13,6 @@ import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
 import dev.huck.raft.core.server.machine.InternalClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -49,7 +48,11 @@ public final class LocalClient implements InternalClient {
     private final List<Runnable> awaitingStartup = new ArrayList<>();
 
     private final String remote;
+    private final CommandSession session;
+
+    /** The handler for the group to which this client has connected. */
     private final ClientHandler commands;
+
     private final StateMachineRunner runner;
     /** Whether this client acts for a remote client, which can log in. */
     private final boolean isProxy;
@@ -87,7 +90,11 @@ public final class LocalClient implements InternalClient {
         this.remote = remote;
         this.runner = runner;
         this.isProxy = principal != null;
-        this.commands = new ClientHandler(new InProcessConnection(), context, runner, 0, isCounted, principal);
+        this.session = (isCounted ? context.group() : GroupContext.NONE)
+                .openSession(
+                        new InProcessConnection(),
+                        connection -> new ClientHandler(connection, context, runner, 0, isCounted, principal));
+        this.commands = session.handler();
         if (principal != null) {
             context.connections().register(commands);
         }
@@ -106,7 +113,7 @@ public final class LocalClient implements InternalClient {
      * Creates an internal client for writes that only this node can issue. Its writes are forwarded to the leader even
      * if ordinary clients are redirected.
      */
-    static LocalClient forwarding(SharedConnectionContext context, StateMachineRunner runner) {
+    public static LocalClient forwarding(SharedConnectionContext context, StateMachineRunner runner) {
         LocalClient client = internal(context, runner);
         client.commands.replies().alwaysForward();
         return client;
@@ -120,7 +127,7 @@ public final class LocalClient implements InternalClient {
     }
 
     /** Makes this client's commands wait for a limited time if no leader is known. */
-    void waitForLeaders() {
+    public void waitForLeaders() {
         commands.replies().waitForLeaders();
     }
 
@@ -133,8 +140,8 @@ public final class LocalClient implements InternalClient {
     public boolean isPermitted(String user, String password, Command command) {
         boolean isAnonymous = user.isEmpty() && password.isEmpty();
         byte[] secret = password.getBytes(StandardCharsets.UTF_8);
-        return (isAnonymous || commands.login(user.isEmpty() ? null : user, secret) == null)
-                && commands.refusal(command) == null;
+        return (isAnonymous || session.login(user.isEmpty() ? null : user, secret) == null)
+                && session.refusal(command) == null;
     }
 
     @Override
@@ -164,7 +171,7 @@ public final class LocalClient implements InternalClient {
 
     @Override
     public long lastIndex() {
-        return commands.highestIndexShown();
+        return session.highestIndexShown();
     }
 
     @Override
@@ -179,10 +186,10 @@ public final class LocalClient implements InternalClient {
             } else if (isProxy && command.name().equals("select") && command.count() == 1) {
                 select(command);
             } else if (isProxy && command.name().equals("reset")) {
-                commands.reset();
-                commands.reply(sink -> sink.simple("RESET"));
+                session.reset();
+                session.reply(sink -> sink.simple("RESET"));
             } else {
-                commands.submit(command, options);
+                session.submit(command, options);
             }
         });
     }
@@ -192,8 +199,8 @@ public final class LocalClient implements InternalClient {
         int last = command.count() - 1;
         String error = last < 0 || last > 1
                 ? ApplicationErrors.message(CommandException.wrongNumberOfArguments(command))
-                : commands.login(last == 0 ? null : command.string(0), command.bytes(last));
-        commands.reply(sink -> {
+                : session.login(last == 0 ? null : command.string(0), command.bytes(last));
+        session.reply(sink -> {
             if (error == null) {
                 sink.ok();
             } else {
@@ -205,9 +212,9 @@ public final class LocalClient implements InternalClient {
     /** Database 0 needs no permission, because every client starts there and a connection may serve several users. */
     private void select(Command command) {
         String number = command.string(0);
-        String refusal = number.equals("0") ? null : commands.refusal(command);
-        boolean isSelected = refusal == null && number.matches("\\d{1,9}") && commands.select(Integer.parseInt(number));
-        commands.reply(sink -> {
+        String refusal = number.equals("0") ? null : session.refusal(command);
+        boolean isSelected = refusal == null && number.matches("\\d{1,9}") && session.select(Integer.parseInt(number));
+        session.reply(sink -> {
             if (isSelected) {
                 sink.ok();
             } else {
@@ -222,7 +229,7 @@ public final class LocalClient implements InternalClient {
     }
 
     private CompletionStage<Answer> submit(Runnable task) {
-        CompletableFuture<Answer> answer = new DeadlockCheckedFuture<>(runner::isOnEngineThread);
+        CompletableFuture<Answer> answer = new DeadlockCheckedFuture<>(this::isOnNeededThread);
         List<Runnable> now = new ArrayList<>();
         lock.lock();
         try {
@@ -249,10 +256,19 @@ public final class LocalClient implements InternalClient {
         return answer;
     }
 
+    private boolean isOnNeededThread() {
+        return runner.isOnEngineThread() || commands.context().group().isOnGroupThread();
+    }
+
+    /** Returns the client's session, to prepare it before the first command. */
+    public CommandSession session() {
+        return session;
+    }
+
     /** Runs a submission, and collects the completions that must run once the lock is released. */
     private void run(Runnable task, List<Runnable> afterUnlock) {
         task.run();
-        commands.flush();
+        session.flush();
         afterUnlock.addAll(completions);
         completions.clear();
     }
@@ -280,7 +296,7 @@ public final class LocalClient implements InternalClient {
                 return;
             }
             closed = true;
-            commands.closed();
+            session.closed();
         } finally {
             lock.unlock();
         }

@@ -22,6 +22,7 @@ import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.pubsub.PubSubService;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class ServerWiring implements ConnectedClients {
      * @param replicator receives the commands that need the log or the leader
      * @param digestChannel sends state digests to the other members
      * @param commands the commands that the node answers itself
+     * @param group connects the server to the node's other groups
      */
     public ServerWiring(
             ProcessResources host,
@@ -49,12 +51,14 @@ public final class ServerWiring implements ConnectedClients {
             ClusterAdmin cluster,
             StateDigestChannel digestChannel,
             BuiltInCommandTable commands,
-            ClientCounters counters) {
+            ClientCounters counters,
+            GroupContext group) {
         NodeEnvironment env = host.environment();
         Options options = host.options();
         this.state = new ReplicatedState(machines, snapshots, this::now, env::wallNanos);
         AuthenticationUserTable users = new AuthenticationUserTable();
-        Authenticator authenticator = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos);
+        Authenticator own = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos);
+        Authenticator authenticator = Objects.requireNonNullElse(group.sharedAuthenticator(), own);
         PubSubService pubSub = new PubSubService(this::execute);
         this.context = new SharedConnectionContext(
                 replicator,
@@ -69,7 +73,8 @@ public final class ServerWiring implements ConnectedClients {
                 host.metrics(),
                 counters,
                 env::nanoTime,
-                env::wallNanos);
+                env::wallNanos,
+                group);
         StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
                 replicator,
                 digestChannel,
@@ -78,7 +83,7 @@ public final class ServerWiring implements ConnectedClients {
                 counters.slowLog,
                 () -> counters.maxTrackedKeys,
                 users,
-                authenticator,
+                own,
                 pubSub,
                 cluster::isUnresponsive,
                 command -> commands.lookUp(command).spec());
@@ -139,6 +144,7 @@ public final class ServerWiring implements ConnectedClients {
     @Override
     public void recheckPermissions() {
         context.connections().recheckPermissions();
+        context.group().onUsersChanged();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
@@ -9,6 +11,8 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
 import dev.huck.raft.core.server.pubsub.PubSubService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,10 +45,19 @@ public record SharedConnectionContext(
         NodeMetrics metrics,
         ClientCounters counters,
         LongSupplier clock,
-        LongSupplier wallClock) {
+        LongSupplier wallClock,
+        GroupContext group) {
 
     /** Returns the current state machine instance. Thread-safe. */
     public Machine machine() {
         return current.machine();
+    }
+
+    /** Changes the membership for an operator; see {@link ClusterAdmin#changeMembers}. */
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        String refusal = group.refusal(change);
+        return refusal == null
+                ? cluster.changeMembers(change)
+                : CompletableFuture.failedFuture(new HuckException.Rejected(refusal));
     }
 }

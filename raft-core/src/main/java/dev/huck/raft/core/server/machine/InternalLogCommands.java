@@ -9,6 +9,7 @@ import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.server.acl.AclRuleException;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages and
- * subscriber counts, ACL changes, and the cancellation of blocked commands. A duplicate session command is detected
+ * subscriber counts, changes of ACL users and of groups, and the cancellation of blocked commands. A duplicate session command is detected
  * here, at apply time, because the node that proposed the retry may not know about the original. State machine thread
  * only.
  */
@@ -170,6 +171,8 @@ public final class InternalLogCommands {
                 reply.integer(state.subscriberCounts().apply(command) ? 1 : 0);
             } else if (isUserChange(command)) {
                 users(command, state, reply);
+            } else if (DirectoryCommands.includes(command)) {
+                reply.integer(state.clients().groups().apply(command));
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.AppliedAclUserTable;
 import dev.huck.raft.core.server.session.SessionTable;
@@ -11,19 +13,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replicated state about clients: ACL users, sessions, blocked commands and subscriber counts. In a snapshot, it
+ * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts and groups. In a snapshot, it
  * precedes the application's state.
  *
  * @param sessions the sessions for exactly-once execution
  * @param blockedCommands the blocked commands
  * @param users the ACL users
  * @param subscriberCounts the numbers of pub/sub subscribers
+ * @param groups the other groups; empty except in the default group
  */
 public record ReplicatedClientState(
         SessionTable sessions,
         BlockedCommandTable blockedCommands,
         AppliedAclUserTable users,
-        SubscriberCountTable subscriberCounts) {
+        SubscriberCountTable subscriberCounts,
+        AppliedGroupDirectory groups) {
 
     /** Creates an empty state. */
     public ReplicatedClientState() {
@@ -32,7 +36,12 @@ public record ReplicatedClientState(
 
     /** Creates a state without ACL users or subscribers. */
     public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
-        this(sessions, blockedCommands, new AppliedAclUserTable(AclUserTable.EMPTY), new SubscriberCountTable());
+        this(
+                sessions,
+                blockedCommands,
+                new AppliedAclUserTable(AclUserTable.EMPTY),
+                new SubscriberCountTable(),
+                new AppliedGroupDirectory(GroupDirectory.EMPTY));
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -40,9 +49,11 @@ public record ReplicatedClientState(
             SessionTableSnapshot sessions,
             List<BlockedCommand> blockedCommands,
             AclUserTable users,
-            Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts) {
-        /** Writes the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+            Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
+            GroupDirectory groups) {
+        /** Writes the groups, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
+            GroupDirectoryCodec.write(groups, out);
             SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);
             BlockedCommandTable.write(blockedCommands, out);
@@ -52,7 +63,7 @@ public record ReplicatedClientState(
 
     public ClientStateSnapshot capture() {
         return new ClientStateSnapshot(
-                sessions.capture(), blockedCommands.capture(), users.get(), subscriberCounts.capture());
+                sessions.capture(), blockedCommands.capture(), users.get(), subscriberCounts.capture(), groups.get());
     }
 
     /**
@@ -63,6 +74,11 @@ public record ReplicatedClientState(
      */
     public static ReplicatedClientState read(DataInput in) throws IOException {
         byte format = in.readByte();
+        GroupDirectory groups = GroupDirectory.EMPTY;
+        if (format == GroupDirectoryCodec.FORMAT) {
+            groups = GroupDirectoryCodec.read(in);
+            format = in.readByte();
+        }
         SubscriberCountTable subscriberCounts = new SubscriberCountTable();
         if (format == SubscriberCountTable.FORMAT) {
             subscriberCounts = SubscriberCountTable.read(in);
@@ -79,6 +95,10 @@ public record ReplicatedClientState(
             format = in.readByte();
         }
         return new ReplicatedClientState(
-                SessionTable.read(format, in), blockedCommands, new AppliedAclUserTable(users), subscriberCounts);
+                SessionTable.read(format, in),
+                blockedCommands,
+                new AppliedAclUserTable(users),
+                subscriberCounts,
+                new AppliedGroupDirectory(groups));
     }
 }

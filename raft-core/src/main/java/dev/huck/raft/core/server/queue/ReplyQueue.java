@@ -6,6 +6,7 @@ import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.engine.reply.OutputRecorder;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.machine.CommandPosition;
@@ -325,7 +326,11 @@ public final class ReplyQueue {
     /** Writes a message that is not a reply, after the last reply. */
     public void push(ReplySink sink, Consumer<ReplySink> message) {
         unsent = true;
-        write(sink, message);
+        if (sink instanceof OutputRecorder recorder) {
+            recorder.push(() -> write(sink, message));
+        } else {
+            write(sink, message);
+        }
     }
 
     /**

@@ -235,7 +235,7 @@ class NodeFileTest {
     /** Any change of this layout makes the directories of older versions unreadable. */
     @Test
     void layoutOfSlotIsPinned() {
-        byte[] slot = new NodeFileSlot(7, FIRST.withSeen(Map.of())).encode();
+        byte[] slot = new NodeFileSlot(7, FIRST.withSeen(Map.of()), false).encode();
         assertEquals(
                 "4855434b4e4f4445" + "00000003" + "0000000000000007" // magic, format, sequence
                         + "000000000000000b" + "fffffffffffffff4" // cluster, store

@@ -1,0 +1,82 @@
+package dev.huck.raft.core.engine.reply;
+
+import dev.huck.raft.api.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One part of what a group sends to a client whose connection uses several groups.
+ *
+ * @param bytes in the format of {@link ReplyCodec}; empty for a command without a reply
+ * @param whenSent the task of {@link Type#DELIVERY_CHECK}; otherwise it does nothing
+ */
+public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
+    private static final byte[] NO_BYTES = {};
+    private static final Runnable NO_TASK = () -> {};
+
+    /** The memory of an output beside its bytes. */
+    private static final int OVERHEAD_BYTES = 48;
+
+    /** The types of output. The relay's frames contain their ordinals. */
+    public enum Type {
+        /** The reply to the oldest unanswered command. */
+        REPLY,
+        /** Instead of a reply: the command hands the connection over to another protocol. */
+        TAKEOVER,
+        /** A message that is no reply, such as a pub/sub message. */
+        PUSH,
+        /** The keys that a caching client must forget, as an array; null for all keys. */
+        INVALIDATION,
+        /** A task that must run once all earlier output has been sent to the client. */
+        DELIVERY_CHECK
+    }
+
+    public RecordedOutput(Type type, byte[] bytes) {
+        this(type, bytes, NO_TASK);
+    }
+
+    public static RecordedOutput empty(Type type) {
+        return new RecordedOutput(type, NO_BYTES);
+    }
+
+    public static RecordedOutput error(String message) {
+        return new RecordedOutput(Type.REPLY, ReplyCodec.encoded(message));
+    }
+
+    public static RecordedOutput deliveryCheck(Runnable task) {
+        return new RecordedOutput(Type.DELIVERY_CHECK, NO_BYTES, task);
+    }
+
+    /** Returns the message that invalidates keys, or all keys for null. */
+    public static RecordedOutput invalidation(@Nullable List<byte[]> keys) {
+        ReplyCodec codec = new ReplyCodec();
+        codec.value(keys);
+        return new RecordedOutput(Type.INVALIDATION, codec.take().get(0));
+    }
+
+    /** Whether this output answers a command. */
+    public boolean isAnswer() {
+        return type == Type.REPLY || type == Type.TAKEOVER;
+    }
+
+    /** Returns the bytes that this output counts for in flow control. */
+    public long cost() {
+        return OVERHEAD_BYTES + (long) bytes.length;
+    }
+
+    /** Returns the keys of an {@link Type#INVALIDATION}; null for all keys. */
+    public @Nullable List<byte[]> keys() {
+        return decode() instanceof Result.Array keys
+                ? keys.elements().stream()
+                        .map(key -> ((Result.Bulk) key).bytes())
+                        .toList()
+                : null;
+    }
+
+    /** Decodes the bytes, which must not be empty. */
+    public Result decode() {
+        ReplyResultCollector collector = new ReplyResultCollector();
+        ReplyCodec.replay(bytes, collector);
+        return collector.take().get(0).result();
+    }
+}

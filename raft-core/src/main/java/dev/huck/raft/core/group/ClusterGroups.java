@@ -1,0 +1,109 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.GroupPlacement;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.core.group.routing.ChannelSubscription;
+import dev.huck.raft.core.group.routing.RoutingSession;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Implements the API for groups. */
+record ClusterGroups(GroupHost host) implements Groups {
+    @Override
+    public CompletionStage<Void> create(String name, String kind, int replicas) {
+        return change(admin -> admin.create(name, kind, replicas));
+    }
+
+    @Override
+    public CompletionStage<Void> create(String name, String kind, List<String> nodes) {
+        List<String> copy = List.copyOf(nodes);
+        return change(admin -> admin.create(name, kind, copy));
+    }
+
+    @Override
+    public CompletionStage<Void> place(String name, List<String> nodes) {
+        List<String> copy = List.copyOf(nodes);
+        return change(admin -> admin.place(name, copy));
+    }
+
+    @Override
+    public CompletionStage<Void> drop(String name) {
+        return change(admin -> admin.drop(name));
+    }
+
+    @Override
+    public CompletionStage<Void> rebalance() {
+        return change(GroupAdmin::rebalance);
+    }
+
+    @Override
+    public CompletionStage<Void> drain(String node) {
+        return change(admin -> admin.drain(node));
+    }
+
+    @Override
+    public CompletionStage<Void> cancel() {
+        return change(GroupAdmin::cancel);
+    }
+
+    private CompletionStage<Void> change(Function<GroupAdmin, CompletionStage<Void>> change) {
+        try {
+            StateMachineRunner runner = home().runner();
+            return DeadlockCheckedFuture.of(
+                    change.apply(host.runtime().admin), () -> runner.isOnEngineThread() || host.isOnGroupThread());
+        } catch (HuckException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private RunningReplica home() {
+        return host.node().home();
+    }
+
+    @Override
+    public List<GroupInfo> list() {
+        return GroupReports.list(host.directory(), home().node().status());
+    }
+
+    @Override
+    public GroupPlacement placement() {
+        return GroupReports.placement(host.directory(), home().node().status());
+    }
+
+    @Override
+    public Client client(String name) {
+        return RoutingSession.select(home().node().client(), name);
+    }
+
+    @Override
+    public Runnable listen(String name, String channel, MessageListener listener) {
+        RunningReplica home = home();
+        return new ChannelSubscription(
+                        client -> host.openSession(
+                                client,
+                                connection ->
+                                        ClientHandler.ofRouted(connection, home.context(), home.runner(), true, 0)),
+                        host,
+                        name,
+                        channel,
+                        listener)
+                .start();
+    }
+
+    @Override
+    public Optional<Node> replica(String name) {
+        return Optional.ofNullable(name.equals(DEFAULT) ? home() : host.replica(name))
+                .map(RunningReplica::node);
+    }
+}

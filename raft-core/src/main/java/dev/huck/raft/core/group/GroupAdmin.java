@@ -1,0 +1,268 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.internal.GroupNames;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.DirectoryUpdater;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Checks and records an operator's changes of groups, and waits until they are complete. Thread-safe. */
+final class GroupAdmin {
+    /** The states with which {@link ClusterAdmin#peers} reports a node that can't take a replica. */
+    private static final Set<String> UNAVAILABLE = Set.of("Timeout", "Invalid", "Shutdown");
+
+    private final GroupNode node;
+    private final EventThread thread;
+    private final DirectoryClient directory;
+
+    /** The changes in progress, each of which returns whether it has ended. Used on the thread for groups. */
+    private final List<Predicate<GroupDirectory>> waiting = new ArrayList<>();
+
+    private final Set<CompletableFuture<Void>> unfinished = Collections.synchronizedSet(new LinkedHashSet<>());
+    private volatile boolean isStopped;
+
+    GroupAdmin(GroupNode node, EventThread thread, DirectoryClient directory) {
+        this.node = node;
+        this.thread = thread;
+        this.directory = directory;
+    }
+
+    CompletionStage<Void> create(String name, String kind, int replicas) {
+        return create(name, kind, current -> directory
+                .onThread(directory.cluster().peers())
+                .thenApply(peers -> {
+                    List<String> responding = peers.stream()
+                            .filter(peer -> !UNAVAILABLE.contains(peer.getValue()))
+                            .map(Map.Entry::getKey)
+                            .toList();
+                    List<String> candidates = members().stream()
+                            .filter(member -> responding.contains(member.address())
+                                    && !current.drained().contains(member.id()))
+                            .map(MemberInfo::id)
+                            .toList();
+                    if (replicas < 1 || replicas > candidates.size()) {
+                        throw rejected("ERR a group can have 1 to " + candidates.size()
+                                + " replicas, one on each node that responds and is not drained");
+                    }
+                    return DirectoryCommands.create(
+                            name, kind, replicas, false, node.engine().maxReplicasPerNode(), candidates);
+                }));
+    }
+
+    CompletionStage<Void> create(String name, String kind, List<String> nodes) {
+        return create(
+                name,
+                kind,
+                current -> CompletableFuture.completedFuture(DirectoryCommands.create(
+                        name, kind, nodes.size(), true, node.engine().maxReplicasPerNode(), targets(nodes, current))));
+    }
+
+    private CompletionStage<Void> create(
+            String name, String kind, Function<GroupDirectory, CompletionStage<Command>> command) {
+        return run(current -> {
+            if (!GroupNames.isValid(name)) {
+                throw rejected("ERR the name of a group must have " + GroupNames.RULE);
+            }
+            if (name.equals(Groups.DEFAULT) || current.group(name) != null) {
+                throw rejected("EXISTS a group named '" + name + "' exists");
+            }
+            if (node.kind(kind) == null) {
+                throw rejected(node.unknownKind(kind));
+            }
+            return directory
+                    .onThread(node.engine().requireSupport())
+                    .<Command>thenCompose(supported -> command.apply(current))
+                    .thenCompose(directory::write)
+                    .thenCompose(id -> await(later -> require(
+                                    later.group(name, id),
+                                    "ERR the group '" + name
+                                            + "' was not created: it was dropped, or one of its nodes is down"
+                                            + " or could not start its replica; see the logs of the nodes")
+                            .isReady()));
+        });
+    }
+
+    CompletionStage<Void> place(String name, List<String> nodes) {
+        return run(current -> {
+            GroupRecord group = existing(current, name);
+            List<String> ids = targets(nodes, current);
+            return directory
+                    .write(DirectoryCommands.place(group, node.engine().maxReplicasPerNode(), ids))
+                    .thenCompose(written -> await(later -> {
+                        GroupRecord placed = require(later.group(name, group.id()), DirectoryUpdater.notFound(name));
+                        if (!Set.copyOf(placed.nodes()).equals(Set.copyOf(ids))) {
+                            throw rejected(
+                                    "ERR a later change has placed the group on " + String.join(", ", placed.nodes()));
+                        }
+                        return placed.isSettled();
+                    }));
+        });
+    }
+
+    CompletionStage<Void> drop(String name) {
+        return run(current -> directory.write(DirectoryCommands.drop(existing(current, name))));
+    }
+
+    CompletionStage<Void> rebalance() {
+        return runIfInUse(current -> directory
+                .write(DirectoryCommands.rebalance(true))
+                .thenCompose(written -> await(later -> {
+                    if (!later.isRebalancing() && later.cancellations() != current.cancellations()) {
+                        throw rejected("ERR rebalancing was cancelled");
+                    }
+                    return !later.isRebalancing();
+                })));
+    }
+
+    CompletionStage<Void> drain(String idOrAddress) {
+        return runIfInUse(current -> {
+            String id = current.groupsOn(idOrAddress).isEmpty()
+                    ? member(idOrAddress).id()
+                    : idOrAddress;
+            long others = members().stream()
+                    .filter(member ->
+                            !member.id().equals(id) && !current.drained().contains(member.id()))
+                    .count();
+            for (GroupRecord group : current.groupsOn(id)) {
+                if (group.nodes().size() > others) {
+                    throw rejected("ERR the group '" + group.name() + "' needs "
+                            + group.nodes().size() + " nodes, and only " + others
+                            + " would be left: add a node, or give the group fewer with RAFT GROUP PLACE");
+                }
+            }
+            return directory
+                    .write(DirectoryCommands.drain(id, true))
+                    .thenCompose(written -> await(later -> {
+                        if (!later.groupsOn(id).isEmpty() && !later.drained().contains(id)) {
+                            throw rejected("ERR draining was cancelled");
+                        }
+                        return later.groupsOn(id).isEmpty();
+                    }));
+        });
+    }
+
+    CompletionStage<Void> cancel() {
+        return runIfInUse(current -> directory.write(DirectoryCommands.cancel()));
+    }
+
+    /** Builds without groups can't apply any change of the directory, so nothing is written before the first group. */
+    private CompletionStage<Void> runIfInUse(Function<GroupDirectory, CompletionStage<?>> change) {
+        return run(current -> current.isInUse() ? change.apply(current) : CompletableFuture.completedFuture(true));
+    }
+
+    /** Starts a change on the thread for groups, with the latest directory. */
+    private CompletionStage<Void> run(Function<GroupDirectory, CompletionStage<?>> change) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        unfinished.add(result);
+        directory
+                .onThread(directory.read().thenCompose(current -> change.apply(current)
+                        .thenApply(done -> true)))
+                .whenComplete((done, failure) -> {
+                    unfinished.remove(result);
+                    if (failure == null) {
+                        result.complete(null);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        if (isStopped) {
+            stop();
+        }
+        return result;
+    }
+
+    /** Returns a stage that completes when the directory meets a condition, and fails if the condition throws. */
+    private CompletionStage<Void> await(Predicate<GroupDirectory> condition) {
+        CompletableFuture<Void> met = new CompletableFuture<>();
+        thread.execute(() -> {
+            waiting.add(current -> {
+                try {
+                    return condition.test(current) && met.complete(null);
+                } catch (HuckException e) {
+                    return met.completeExceptionally(e);
+                }
+            });
+            check(directory.current());
+        });
+        return met;
+    }
+
+    /** Completes the changes that the directory shows to have ended. Called on the thread for groups. */
+    void check(GroupDirectory current) {
+        waiting.removeIf(change -> change.test(current));
+    }
+
+    /** Fails the changes in progress, because the node stops. */
+    void stop() {
+        isStopped = true;
+        for (CompletableFuture<Void> change : List.copyOf(unfinished)) {
+            change.completeExceptionally(
+                    new HuckException.OutcomeUnknown(
+                            "UNKNOWN this node stops; the cluster may complete the change: see RAFT GROUP LIST on another node"));
+        }
+    }
+
+    private List<MemberInfo> members() {
+        return directory.cluster().status().members();
+    }
+
+    private MemberInfo member(String idOrAddress) {
+        return members().stream()
+                .filter(member ->
+                        member.id().equals(idOrAddress) || member.address().equals(idOrAddress))
+                .findFirst()
+                .orElseThrow(() -> rejected("ERR no node has the id or address '" + idOrAddress + "': the nodes are "
+                        + members().stream().map(MemberInfo::id).collect(Collectors.joining(", "))));
+    }
+
+    /** Returns the ids of the nodes on which an operator wants replicas. */
+    private List<String> targets(List<String> nodes, GroupDirectory current) {
+        List<String> ids = nodes.stream().map(name -> member(name).id()).toList();
+        if (ids.isEmpty() || Set.copyOf(ids).size() < ids.size()) {
+            throw rejected("ERR name at least one node, and each node once: a node has at most one replica of a group");
+        }
+        for (String id : ids) {
+            if (current.drained().contains(id)) {
+                throw rejected("ERR node " + id + " is drained: RAFT GROUP CANCEL lets it have replicas again");
+            }
+        }
+        return ids;
+    }
+
+    private static GroupRecord existing(GroupDirectory current, String name) {
+        if (name.equals(Groups.DEFAULT)) {
+            throw rejected("ERR the group 'default' is on every node, and can be neither placed nor dropped");
+        }
+        return require(current.group(name), DirectoryUpdater.notFound(name));
+    }
+
+    private static GroupRecord require(@Nullable GroupRecord group, String error) {
+        if (group == null) {
+            throw rejected(error);
+        }
+        return group;
+    }
+
+    private static HuckException rejected(String message) {
+        return new HuckException.Rejected(message);
+    }
+}

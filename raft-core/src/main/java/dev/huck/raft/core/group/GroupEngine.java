@@ -1,0 +1,27 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.Lane;
+import java.util.concurrent.CompletionStage;
+
+/** What a consensus engine provides so that its node can run further groups. Thread-safe. */
+public interface GroupEngine {
+    /** Returns the maximum number of replicas on one node. */
+    int maxReplicasPerNode();
+
+    /** Returns a stage that completes if all nodes support groups, and otherwise fails with a {@link HuckException}. */
+    CompletionStage<Void> requireSupport();
+
+    /** Makes builds without groups refuse this node's directory. Idempotent; may block. */
+    void markInUse();
+
+    /**
+     * Starts a replica. May block.
+     *
+     * @throws HuckException if the replica can't start
+     */
+    RunningReplica open(ReplicaSetup setup);
+
+    /** Sends a frame to {@link GroupHost#received} of another node. The frame may be lost, repeated or reordered. */
+    void send(String address, Lane lane, byte[] frame);
+}

@@ -1,0 +1,246 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.Gateway;
+import dev.huck.raft.core.group.connection.GroupEndpoint;
+import dev.huck.raft.core.group.env.GroupFrames;
+import dev.huck.raft.core.group.routing.GroupLocator;
+import dev.huck.raft.core.group.routing.RoutingSession;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a node to its groups: to their frames, their clients and their end. A node that has only the default group starts
+ * no thread and no timer here. Thread-safe.
+ */
+public final class GroupHost implements GroupContext, GroupLocator {
+    private final Groups groups = new ClusterGroups(this);
+    private final AtomicLong version = new AtomicLong();
+    private volatile @Nullable GroupNode node;
+    private volatile @Nullable GroupRuntime runtime;
+    private volatile List<String> folders = List.of();
+    private boolean isStopped;
+
+    /**
+     * Connects this host to its node, before the node accepts clients.
+     *
+     * @throws IOException if the folders of the replicas can't be listed
+     */
+    public synchronized void attach(GroupNode attached) throws IOException {
+        folders = attached.environment().replicaFolders();
+        node = attached;
+    }
+
+    /** Starts the node's replicas, once the default group runs. */
+    public void start() {
+        node().home().runner().directory().onChange(this::directoryChanged);
+        if (!folders.isEmpty() || directory().isInUse()) {
+            directoryChanged();
+        }
+    }
+
+    private void directoryChanged() {
+        version.incrementAndGet();
+        GroupRuntime running = startRuntime();
+        if (running != null) {
+            running.supervisor.wake();
+        }
+    }
+
+    /** Returns the runtime, and starts it if necessary; null if the node is starting, or has stopped without one. */
+    private synchronized @Nullable GroupRuntime startRuntime() {
+        GroupNode started = node;
+        if (runtime == null && started != null && !isStopped) {
+            GroupRuntime created = new GroupRuntime(started, groups, version::incrementAndGet);
+            created.thread.execute(() -> created.supervisor.start(folders));
+            runtime = created;
+        }
+        return runtime;
+    }
+
+    /** @throws HuckException if the node is starting or has stopped */
+    GroupRuntime runtime() {
+        GroupRuntime running = runtime;
+        running = running == null ? startRuntime() : running;
+        if (running == null) {
+            throw new HuckException.Stopped("ERR the node has stopped");
+        }
+        return running;
+    }
+
+    /** @throws HuckException if the node is starting */
+    GroupNode node() {
+        GroupNode started = node;
+        if (started == null) {
+            throw new HuckException.Busy(StateMachineRunner.STARTING_ERROR);
+        }
+        return started;
+    }
+
+    /** Returns this node's replica of a group; null if none runs. */
+    public @Nullable RunningReplica replica(String group) {
+        GroupRuntime running = runtime;
+        return running == null ? null : running.registry.get(group);
+    }
+
+    /** Returns why replicas of this node could not be started, by the name of their group. */
+    public Map<String, String> problems() {
+        GroupRuntime running = runtime;
+        return running == null ? Map.of() : running.supervisor.problems();
+    }
+
+    /** Whether {@link #stop} has anything to do. Once this method has returned false, no replica will start. */
+    public synchronized boolean beginStopping() {
+        isStopped = true;
+        return runtime != null;
+    }
+
+    /**
+     * Stops the replicas, after {@link #beginStopping} has returned true.
+     *
+     * @param isGraceful whether their clients and leaderships first move to other nodes
+     * @return a stage that completes when they have stopped
+     */
+    public CompletionStage<Void> stop(boolean isGraceful) {
+        GroupRuntime running = runtime();
+        running.admin.stop();
+        if (!isGraceful) {
+            running.relay.close();
+        }
+        return running.supervisor.stop(isGraceful);
+    }
+
+    // ---- peers
+
+    /** Whether a peer frame is for {@link #received}, and not for the default group. */
+    public static boolean isForGroups(byte[] frame) {
+        return GroupFrames.groupOf(frame) != 0;
+    }
+
+    /** Handles a frame of another group or of the relay; see {@link Gateway#received(byte[], Consumer)}. */
+    public void received(byte[] frame, Consumer<String> sender) {
+        GroupRuntime running = runtime;
+        if (running != null) {
+            running.received(frame, sender);
+        }
+    }
+
+    /** See {@link Gateway#unreachable}. */
+    public void unreachable(String address) {
+        GroupRuntime running = runtime;
+        if (running != null) {
+            running.relay.unreachable(address);
+            running.registry.all().forEach(replica -> replica.gateway().unreachable(address));
+        }
+    }
+
+    // ---- for the default group's server
+
+    @Override
+    public Groups groups() {
+        return groups;
+    }
+
+    @Override
+    public RoutingSession openSession(ClientConnection connection, Function<ClientConnection, ClientHandler> handlers) {
+        return new RoutingSession(connection, handlers, this);
+    }
+
+    @Override
+    public boolean isOnGroupThread() {
+        GroupRuntime running = runtime;
+        return running != null
+                && (running.thread.isCurrent() || running.relay.isCurrent() || running.pools.isCurrent());
+    }
+
+    /** The groups of a removed node would each be left with one replica less. */
+    @Override
+    public @Nullable String refusal(MembershipChange change) {
+        GroupDirectory directory = directory();
+        for (MembershipChange.Step step : change.steps()) {
+            if (step.kind() != MembershipChange.Kind.REMOVE
+                    || directory.groups().isEmpty()) {
+                continue;
+            }
+            for (MemberInfo member : node().home().node().status().members()) {
+                int replicas = directory.groupsOn(member.id()).size();
+                if (replicas > 0
+                        && (member.id().equals(step.member())
+                                || member.address().equals(step.member()))) {
+                    return "ERR node " + member.id() + " has replicas of " + replicas + " groups: run RAFT GROUP DRAIN "
+                            + member.id() + " first, which also works while the node is down";
+                }
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void onUsersChanged() {
+        GroupRuntime running = runtime;
+        if (running != null) {
+            running.registry.all().forEach(replica -> replica.runner()
+                    .execute(replica.context().connections()::recheckPermissions));
+        }
+    }
+
+    // ---- for sessions
+
+    @Override
+    public GroupDirectory directory() {
+        GroupNode started = node;
+        return started == null
+                ? GroupDirectory.EMPTY
+                : started.home().runner().directory().get();
+    }
+
+    @Override
+    public long version() {
+        return version.get();
+    }
+
+    @Override
+    public @Nullable GroupEndpoint endpoint(GroupRecord group, Set<GroupEndpoint> refused) {
+        GroupRuntime running = runtime;
+        return running == null ? null : running.endpoint(group, refused);
+    }
+
+    @Override
+    public @Nullable Machine prototype(String kind) {
+        GroupRuntime running = runtime;
+        return running == null ? null : running.prototype(kind);
+    }
+
+    @Override
+    public long waitNanos() {
+        Options options = node().options();
+        return Math.max(
+                options.leaderPatience().toNanos(), options.electionTimeoutMin().toNanos());
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        GroupRuntime running = startRuntime();
+        if (running != null) {
+            running.thread.schedule(delayNanos, task);
+        }
+    }
+}

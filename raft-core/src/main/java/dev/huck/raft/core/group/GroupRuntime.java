@@ -1,0 +1,131 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.spi.Lane;
+import dev.huck.raft.core.group.connection.GroupEndpoint;
+import dev.huck.raft.core.group.env.GroupFrames;
+import dev.huck.raft.core.group.env.SharedThreadPools;
+import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.group.relay.Relay;
+import dev.huck.raft.core.group.routing.GroupLocator;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The threads and components for groups, which a node starts only when it needs them. Thread-safe. */
+final class GroupRuntime {
+    final EventThread thread;
+    final SharedThreadPools pools;
+    final ReplicaRegistry registry;
+    final ReplicaSupervisor supervisor;
+    final GroupAdmin admin;
+    final Relay relay;
+
+    private final GroupNode node;
+    private final Map<String, Machine> prototypes = new ConcurrentHashMap<>();
+
+    /** The default group's status as of the last pass, which has the nodes' addresses. */
+    private volatile NodeStatus cluster;
+
+    /** @param onChange called when the best way to reach a group may have changed */
+    GroupRuntime(GroupNode node, Groups groups, Runnable onChange) {
+        this.node = node;
+        this.cluster = node.home().node().status();
+        this.thread = node.environment().newThread("groups");
+        this.pools = new SharedThreadPools(node.environment(), node.options().heartbeat());
+        this.registry = new ReplicaRegistry(onChange);
+        DirectoryClient directory =
+                new DirectoryClient(node.home().context(), node.home().runner(), thread);
+        this.admin = new GroupAdmin(node, thread, directory);
+        this.supervisor = new ReplicaSupervisor(
+                node, thread, directory, new ReplicaFolders(node, pools, groups), registry, this::afterPass);
+        // The wall clock may have been set back since the node's last run, so the monotonic clock is mixed in.
+        long firstId =
+                node.environment().wallNanos() ^ Long.reverse(node.environment().nanoTime());
+        this.relay = new Relay(node.environment(), node.options(), new RelayNetwork(), registry, firstId, onChange);
+    }
+
+    private void afterPass(GroupDirectory directory) {
+        cluster = node.home().node().status();
+        admin.check(directory);
+    }
+
+    /** See {@link GroupLocator#endpoint}. */
+    @Nullable
+    GroupEndpoint endpoint(GroupRecord group, Set<GroupEndpoint> refused) {
+        GroupEndpoint local = registry.endpoint(group.id());
+        if (local != null && !refused.contains(local)) {
+            return local;
+        }
+        NodeStatus status = cluster;
+        List<String> voters = group.voters();
+        GroupEndpoint best = null;
+        for (MemberInfo member : status.members()) {
+            if (voters.contains(member.id()) && !member.id().equals(status.id())) {
+                GroupEndpoint link = relay.linkTo(member.address());
+                if (link != null
+                        && !refused.contains(link)
+                        && (best == null || member.id().equals(group.leader().node()))) {
+                    best = link;
+                }
+            }
+        }
+        return best;
+    }
+
+    /** See {@link GroupLocator#prototype}. */
+    @Nullable
+    Machine prototype(String kind) {
+        Supplier<? extends Machine> supplier = node.kind(kind);
+        if (supplier == null || kind.equals(Groups.DEFAULT)) {
+            return supplier == null ? null : node.home().context().machine();
+        }
+        return prototypes.computeIfAbsent(kind, name -> supplier.get());
+    }
+
+    /** Passes a peer frame to its group. The frames of a group that is not here are dropped. */
+    void received(byte[] frame, Consumer<String> sender) {
+        long group = GroupFrames.groupOf(frame);
+        if (group == GroupFrames.BUNDLE) {
+            GroupFrames.unbundle(frame, each -> deliver(each, sender));
+        } else if (group == GroupFrames.RELAY) {
+            relay.received(frame);
+        } else {
+            deliver(frame, sender);
+        }
+    }
+
+    private void deliver(byte[] frame, Consumer<String> sender) {
+        RunningReplica replica = registry.get(GroupFrames.groupOf(frame));
+        if (replica != null) {
+            replica.gateway().received(frame, sender);
+        }
+    }
+
+    private final class RelayNetwork implements Relay.Network {
+        @Override
+        public long clusterId() {
+            return cluster.clusterId();
+        }
+
+        @Override
+        public String address() {
+            return node.home().node().address();
+        }
+
+        @Override
+        public void send(String address, Lane lane, byte[] frame) {
+            node.engine().send(address, lane, frame);
+        }
+    }
+}

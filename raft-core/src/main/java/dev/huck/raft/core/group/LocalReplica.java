@@ -1,0 +1,243 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.group.connection.ReplicaEndpoint;
+import dev.huck.raft.core.group.placement.BackgroundStep;
+import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.group.placement.GroupLeaderAgent;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ReplicaRecord;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One folder of a replica on this node, from its creation to its deletion. Used on the thread for groups. */
+final class LocalReplica {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    final String group;
+    final long number;
+
+    private final ReplicaSupervisor supervisor;
+    private final DirectoryClient directory;
+    private final BackgroundStep claim;
+
+    /** Whether the folder is being opened or deleted. */
+    private boolean isBusy;
+
+    private ReplicaFolders.@Nullable OpenedReplica opened;
+    private @Nullable GroupLeaderAgent leader;
+    private @Nullable ReplicaEndpoint endpoint;
+    private boolean isServing;
+    private boolean isStopping;
+    private @Nullable String problem;
+    private long failedAt;
+
+    LocalReplica(ReplicaSupervisor supervisor, DirectoryClient directory, String group, long number) {
+        this.supervisor = supervisor;
+        this.directory = directory;
+        this.group = group;
+        this.number = number;
+        this.claim = new BackgroundStep(directory, supervisor::wake);
+    }
+
+    private String folder() {
+        return group + "." + number;
+    }
+
+    /** Returns why the replica could not be started; null if there is no problem. */
+    @Nullable
+    String problem() {
+        return problem;
+    }
+
+    /** Whether the replica neither runs nor is being opened or deleted. */
+    boolean isClosed() {
+        return !isBusy && opened == null;
+    }
+
+    boolean hasClients() {
+        return endpoint != null && endpoint.hasConnections();
+    }
+
+    /** Takes the next step towards what the directory says about this replica. */
+    void reconcile(GroupDirectory current, String self) {
+        GroupRecord record = current.group(group);
+        ReplicaRecord replica = record == null ? null : record.replica(number);
+        if (isBusy || isStopping) {
+            return;
+        }
+        if (record == null || replica == null || (opened != null && !matches(opened.identity(), record))) {
+            // A directory that does not know the number yet lags, and proves nothing.
+            if (number < current.nextId()) {
+                remove();
+            }
+        } else if (opened == null) {
+            if (problem == null || directory.now() - failedAt > REOPEN_NANOS) {
+                open(new ReplicaIdentity(group, record.id(), record.kind(), number, record.isFounder(replica)));
+            }
+        } else if (replica.node().equals(self)) {
+            follow(opened.replica(), record, replica);
+        }
+    }
+
+    /** Ids are reused only if the default group has lost committed entries, which a low durability allows. */
+    private static boolean matches(ReplicaIdentity identity, GroupRecord record) {
+        return identity.groupId() == record.id() && identity.kind().equals(record.kind());
+    }
+
+    private void follow(RunningReplica running, GroupRecord record, ReplicaRecord replica) {
+        NodeStatus status = running.node().status();
+        boolean isClaimed = replica.storeId() == status.storeId();
+        Command report =
+                switch (replica.state()) {
+                    case NEW ->
+                        record.isFounder(replica) && status.clusterId() == 0
+                                ? null
+                                : DirectoryCommands.claim(record, replica, status.storeId(), status.clusterId());
+                    case CLAIMED, VOTER -> isClaimed ? null : DirectoryCommands.lost(record, replica);
+                    case LOST -> isClaimed ? DirectoryCommands.claim(record, replica, status.storeId(), 0) : null;
+                    case LEAVING -> null;
+                };
+        if (report != null && claim.isIdle()) {
+            claim.start(directory.write(report));
+        }
+        setServing(isClaimed && replica.state() == ReplicaRecord.State.VOTER);
+        if (isClaimed && leader != null) {
+            leader.reconcile(record);
+        }
+    }
+
+    /** Accepts clients, or sends them to other replicas. */
+    void setServing(boolean serves) {
+        if (serves == isServing || opened == null) {
+            return;
+        }
+        isServing = serves;
+        if (serves) {
+            if (endpoint != null) {
+                endpoint.stopped();
+            }
+            endpoint = new ReplicaEndpoint(
+                    opened.replica().context(), opened.replica().runner());
+        }
+        supervisor.registry().setEndpoint(opened.identity().groupId(), serves ? endpoint : null);
+        if (!serves && endpoint != null) {
+            endpoint.retire();
+        }
+    }
+
+    /** @param expected the replica according to the directory; null if the directory is not known yet */
+    void open(@Nullable ReplicaIdentity expected) {
+        isBusy = true;
+        supervisor.onFolderThread(folders -> {
+            try {
+                ReplicaFolders.OpenedReplica replica = folders.open(folder(), expected);
+                return () -> opened(replica);
+            } catch (HuckException.StorageFailed | IOException e) {
+                return () -> failNode(e);
+            } catch (RuntimeException e) {
+                return () -> failedToOpen(e);
+            }
+        });
+    }
+
+    private void opened(ReplicaFolders.@Nullable OpenedReplica started) {
+        isBusy = false;
+        problem = null;
+        opened = started;
+        if (started == null) {
+            return;
+        }
+        RunningReplica replica = started.replica();
+        leader = new GroupLeaderAgent(directory, replica.context().cluster(), replica.runner(), supervisor::wake);
+        supervisor.registry().add(started.identity(), replica);
+        directory.onThread(replica.stopped()).whenComplete((done, failure) -> stopped(started, failure));
+    }
+
+    /** One group's program must not stop the node, which a single command could otherwise do on every node. */
+    private void failedToOpen(RuntimeException cause) {
+        isBusy = false;
+        failedAt = directory.now();
+        String message = cause instanceof HuckException ? ApplicationErrors.message(cause) : cause.toString();
+        if (!message.equals(problem)) {
+            LOG.error("can't start this node's replica of the group '{}'; retrying: {}", group, message);
+            LOG.debug("cause:", cause);
+        }
+        problem = message;
+    }
+
+    private void failNode(Throwable cause) {
+        isBusy = false;
+        failedAt = directory.now();
+        problem = IoErrors.describe(cause);
+        supervisor.failNode(new HuckException.StorageFailed(
+                "ERR the replica in " + ReplicaIdentity.PARENT_FOLDER + "/" + folder()
+                        + " has failed. If only that folder is damaged, move it away and start the node; the group's leader"
+                        + " then replaces the replica. Cause: " + problem,
+                cause));
+    }
+
+    private void stopped(ReplicaFolders.OpenedReplica replica, @Nullable Throwable failure) {
+        boolean isFatal = failure != null && !(isStopping && failure instanceof HuckException.Stopped);
+        setServing(false);
+        supervisor.registry().remove(replica.identity());
+        if (endpoint != null) {
+            endpoint.stopped();
+        }
+        endpoint = null;
+        leader = null;
+        opened = null;
+        isStopping = false;
+        if (failure != null && isFatal) {
+            failNode(failure);
+        } else {
+            isBusy = true;
+            directory.onThread(replica.environment().ended()).thenRun(() -> {
+                isBusy = false;
+                supervisor.wake();
+            });
+        }
+        supervisor.wake();
+    }
+
+    /** @param isGraceful whether the replica first hands over its leadership and finishes its commands */
+    void stop(boolean isGraceful) {
+        setServing(false);
+        if (opened != null && (!isStopping || !isGraceful)) {
+            isStopping = true;
+            if (isGraceful) {
+                opened.replica().stop();
+            } else {
+                opened.replica().kill();
+            }
+        }
+    }
+
+    private void remove() {
+        if (opened != null) {
+            stop(false);
+            return;
+        }
+        isBusy = true;
+        supervisor.onFolderThread(folders -> {
+            try {
+                folders.delete(folder());
+                LOG.info("deleted this node's replica of the group '{}'", group);
+                return () -> supervisor.forget(this);
+            } catch (IOException e) {
+                return () -> failNode(e);
+            }
+        });
+    }
+}

@@ -1,0 +1,138 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.group.env.ReplicaEnvironment;
+import dev.huck.raft.core.group.env.SharedThreadPools;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.storage.ReplicaFile;
+import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
+import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.apply.PublishedGroupDirectory;
+import dev.huck.raft.core.server.connection.GroupContext;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens and deletes the folders of a node's replicas. The methods block, so they have a thread of their own. */
+final class ReplicaFolders {
+    /** A replica that has been started. */
+    record OpenedReplica(ReplicaIdentity identity, RunningReplica replica, ReplicaEnvironment environment) {}
+
+    private final GroupNode node;
+    private final SharedThreadPools pools;
+    private final Groups groups;
+
+    ReplicaFolders(GroupNode node, SharedThreadPools pools, Groups groups) {
+        this.node = node;
+        this.pools = pools;
+        this.groups = groups;
+    }
+
+    /**
+     * Starts the replica in a folder, which is created if it is missing.
+     *
+     * @param expected the replica according to the directory of groups; null if the directory is not known yet
+     * @return null if neither the folder nor {@code expected} tells which replica this is
+     */
+    @Nullable
+    OpenedReplica open(String name, @Nullable ReplicaIdentity expected) throws IOException {
+        if (expected != null) {
+            requireKind(expected);
+        }
+        NodeEnvironment folder = node.environment().openReplicaFolder(name);
+        NodeEnvironment toClose = folder;
+        try {
+            ReplicaIdentity identity = ReplicaFile.read(folder.disk());
+            if (identity == null || !identity.folder().equals(name)) {
+                if (expected == null) {
+                    return null;
+                }
+                identity = expected;
+                ReplicaFile.write(folder.disk(), identity);
+            }
+            ReplicaEnvironment environment = new ReplicaEnvironment(
+                    node.environment(),
+                    folder,
+                    identity,
+                    pools,
+                    node.resources().transport());
+            toClose = environment;
+            RunningReplica replica = node.engine()
+                    .open(new ReplicaSetup(
+                            environment,
+                            options(identity),
+                            requireKind(identity),
+                            node.resources(),
+                            new ReplicaContext(identity.group())));
+            toClose = null;
+            return new OpenedReplica(identity, replica, environment);
+        } finally {
+            if (toClose != null) {
+                toClose.close();
+            }
+        }
+    }
+
+    private Supplier<? extends Machine> requireKind(ReplicaIdentity identity) {
+        Supplier<? extends Machine> machine = node.kind(identity.kind());
+        if (machine == null) {
+            throw new HuckException.StartFailed(node.unknownKind(identity.kind()), null);
+        }
+        return machine;
+    }
+
+    private Options options(ReplicaIdentity identity) {
+        PublishedGroupDirectory directory = node.home().runner().directory();
+        return ReplicaOptions.of(
+                node.options(),
+                node.home().node().status().id(),
+                node.home().node().address(),
+                identity,
+                directory.get().isInUse() ? directory.settings() : LocalClusterSettings.of(node.options()));
+    }
+
+    /** Deletes a folder that is not open. */
+    void delete(String name) throws IOException {
+        try (NodeEnvironment folder = node.environment().openReplicaFolder(name)) {
+            ReplicaFile.delete(folder.disk());
+        } catch (HuckException.StartFailed unrecognized) {
+            // An interrupted deletion has left a folder that no start would open either.
+        }
+        node.environment().deleteReplicaFolder(name);
+    }
+
+    /** Gives a replica the users and the groups of its node. */
+    private final class ReplicaContext implements GroupContext {
+        private final String name;
+
+        ReplicaContext(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public Authenticator sharedAuthenticator() {
+            return node.home().context().authenticator();
+        }
+
+        @Override
+        public Groups groups() {
+            return groups;
+        }
+
+        @Override
+        public String refusal(MembershipChange change) {
+            return "ERR the cluster chooses the members of the group '" + name
+                    + "': use RAFT GROUP PLACE, or select the group 'default' to change the cluster's nodes";
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.spi.Gateway;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.util.concurrent.CompletionStage;
+
+/** A replica that an engine has started. Thread-safe. */
+public interface RunningReplica {
+    Node node();
+
+    SharedConnectionContext context();
+
+    StateMachineRunner runner();
+
+    /** Returns the receiver of the group's peer frames. */
+    Gateway gateway();
+
+    /** Begins to hand over the leadership, to finish the commands in progress, and to stop. */
+    void stop();
+
+    /** Begins to stop at once. */
+    void kill();
+
+    /** Returns a stage that completes when the replica has stopped, exceptionally after a failure or {@link #kill}. */
+    CompletionStage<Void> stopped();
+}

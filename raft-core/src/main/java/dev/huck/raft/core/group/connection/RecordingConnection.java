@@ -1,0 +1,128 @@
+package dev.huck.raft.core.group.connection;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.reply.OutputRecorder;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ConnectionSettings;
+import dev.huck.raft.core.server.connection.SingleReplyConnection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The connection that a group's {@link ClientHandler} writes to when its client uses several groups. */
+public final class RecordingConnection implements ClientConnection, SingleReplyConnection {
+    private final ClientDescription client;
+    private final GroupConnection.Listener listener;
+    private final OutputRecorder recorder = new OutputRecorder();
+    private final AtomicLong unconsumedBytes = new AtomicLong();
+    private volatile @Nullable ClientHandler handler;
+    private volatile @Nullable ConnectionSettings settings;
+
+    public RecordingConnection(ClientDescription client, GroupConnection.Listener listener) {
+        this.client = client;
+        this.listener = listener;
+    }
+
+    void attach(ClientHandler writer) {
+        handler = writer;
+    }
+
+    /** Sets the settings for the following commands, and returns whether they have changed. */
+    boolean update(ConnectionSettings current) {
+        if (current.isSame(settings)) {
+            return false;
+        }
+        settings = current;
+        return true;
+    }
+
+    OutputRecorder recorder() {
+        return recorder;
+    }
+
+    /** Counts output as consumed, and returns whether the connection has thereby become writable. */
+    boolean consumed(long bytes) {
+        long left = unconsumedBytes.addAndGet(-bytes);
+        return left < GroupConnection.WINDOW_BYTES && left + bytes >= GroupConnection.WINDOW_BYTES;
+    }
+
+    @Override
+    public boolean isSingleReply() {
+        return client.isSingleReply();
+    }
+
+    @Override
+    public String remote() {
+        return client.remote();
+    }
+
+    @Override
+    public String name() {
+        ConnectionSettings current = settings;
+        return current == null ? "" : current.name();
+    }
+
+    @Override
+    public int protocol() {
+        ConnectionSettings current = settings;
+        return current == null ? 2 : current.protocol();
+    }
+
+    @Override
+    public ReplySink replies() {
+        return recorder;
+    }
+
+    @Override
+    public void flush() {
+        deliver(recorder.takeOutputs());
+    }
+
+    private void deliver(List<RecordedOutput> outputs) {
+        ClientHandler writer = handler;
+        if (writer == null || outputs.isEmpty()) {
+            return;
+        }
+        long cost = 0;
+        for (RecordedOutput output : outputs) {
+            cost += output.cost();
+        }
+        unconsumedBytes.addAndGet(cost);
+        listener.received(outputs, writer.highestIndexShown(), writer.hasConnectionState());
+    }
+
+    @Override
+    public void whenSent(Runnable task) {
+        deliver(List.of(RecordedOutput.deliveryCheck(task)));
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unconsumedBytes.get() < GroupConnection.WINDOW_BYTES;
+    }
+
+    /** Does nothing, because the client's session limits the commands of all its groups together. */
+    @Override
+    public void setReading(boolean reading) {}
+
+    @Override
+    public void close() {
+        listener.ended(GroupConnection.EndReason.DISCONNECTED);
+    }
+
+    /** Leaves the takeover to the client's node, which has the socket. */
+    @Override
+    public boolean takeOver(Function<ByteConnection, ByteHandler> opener, Supplier<Client> clients) {
+        if (!client.isSingleReply()) {
+            deliver(List.of(RecordedOutput.empty(RecordedOutput.Type.TAKEOVER)));
+        }
+        return !client.isSingleReply();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.huck.raft.core.group.connection;
+
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Accepts connections for a replica on this node, and tells them when the replica is going to stop. Thread-safe. */
+public final class ReplicaEndpoint implements GroupEndpoint {
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final Map<LocalGroupConnection, GroupConnection.Listener> connections = new LinkedHashMap<>();
+    private boolean isRetired;
+
+    public ReplicaEndpoint(SharedConnectionContext context, StateMachineRunner runner) {
+        this.context = context;
+        this.runner = runner;
+    }
+
+    @Override
+    public GroupConnection open(
+            long groupId, ClientDescription client, long seenIndex, GroupConnection.Listener listener) {
+        synchronized (this) {
+            if (!isRetired) {
+                RecordingConnection output = new RecordingConnection(client, listener);
+                ClientHandler handler = ClientHandler.ofRouted(output, context, runner, client.isTrusted(), seenIndex);
+                LocalGroupConnection connection = new LocalGroupConnection(handler, output, this::remove);
+                connections.put(connection, listener);
+                return connection;
+            }
+        }
+        return RefusedConnection.open(listener);
+    }
+
+    private synchronized void remove(LocalGroupConnection connection) {
+        connections.remove(connection);
+    }
+
+    public synchronized boolean hasConnections() {
+        return !connections.isEmpty();
+    }
+
+    /** Refuses new connections, and asks the open ones to move to another replica. */
+    public void retire() {
+        refuseNew().forEach(GroupConnection.Listener::retiring);
+    }
+
+    /** Ends all connections, because the replica has stopped. */
+    public void stopped() {
+        refuseNew().forEach(listener -> listener.ended(GroupConnection.EndReason.LOST));
+    }
+
+    private synchronized List<GroupConnection.Listener> refuseNew() {
+        isRetired = true;
+        return List.copyOf(connections.values());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.huck.raft.core.group.env;
+
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/** A real thread of {@link SharedThreadPools}, and what its users need to know of each other. Thread-safe. */
+final class PooledThread {
+    /** The key under which log messages find the name of their group. */
+    private static final String GROUP_KEY = "group";
+
+    final EventThread thread;
+
+    private final AtomicInteger users = new AtomicInteger();
+    private volatile @Nullable Object running;
+    private @Nullable FrameBundler bundler;
+
+    /** The group that log messages name. Used only on the thread. */
+    private String loggedGroup = "";
+
+    PooledThread(EventThread thread) {
+        this.thread = thread;
+    }
+
+    int users() {
+        return users.get();
+    }
+
+    void addUsers(int count) {
+        users.addAndGet(count);
+    }
+
+    /** Runs a user's task. Called on the thread. */
+    void run(Object user, String group, Runnable task) {
+        if (!loggedGroup.equals(group) && thread.isCurrent()) {
+            loggedGroup = group;
+            MDC.put(GROUP_KEY, group);
+        }
+        running = user;
+        try {
+            task.run();
+        } finally {
+            running = null;
+        }
+    }
+
+    boolean isRunningAnother(Object user) {
+        Object current = running;
+        return current != null && current != user;
+    }
+
+    /** Returns the bundler for the frames of the event loops that run on this thread. */
+    synchronized FrameBundler bundler(Transport transport) {
+        if (bundler == null) {
+            bundler = new FrameBundler(transport, thread);
+        }
+        return bundler;
+    }
+}

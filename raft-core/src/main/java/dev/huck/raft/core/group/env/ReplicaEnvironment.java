@@ -1,0 +1,161 @@
+package dev.huck.raft.core.group.env;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+
+/** The environment of a replica: its own folder, and shares of its node's threads and transport. */
+public final class ReplicaEnvironment implements NodeEnvironment {
+    /** A replica's flow-control windows and log cache are this much smaller than those of the default group. */
+    private static final int LIMIT_DIVISOR = 8;
+
+    private static final int CACHE_DIVISOR = 32;
+
+    private final NodeEnvironment node;
+    private final NodeEnvironment folder;
+    private final ReplicaIdentity identity;
+    private final SharedThreadPools pools;
+    private final ReplicaTransport transport;
+    private final List<SharedEventThread> threads = new ArrayList<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private boolean isClosed;
+
+    /**
+     * @param node the environment of the replica's node
+     * @param folder from {@link NodeEnvironment#openReplicaFolder}; closed with this environment
+     * @param transport the node's transport
+     */
+    public ReplicaEnvironment(
+            NodeEnvironment node,
+            NodeEnvironment folder,
+            ReplicaIdentity identity,
+            SharedThreadPools pools,
+            Transport transport) {
+        this.node = node;
+        this.folder = folder;
+        this.identity = identity;
+        this.pools = pools;
+        this.transport = new ReplicaTransport(transport);
+    }
+
+    @Override
+    public ReplicaIdentity replica() {
+        return identity;
+    }
+
+    @Override
+    public long nanoTime() {
+        return node.nanoTime();
+    }
+
+    @Override
+    public long wallNanos() {
+        return node.wallNanos();
+    }
+
+    @Override
+    public String bootId() {
+        return node.bootId();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return folder.random();
+    }
+
+    /** The windows of all groups share the transport's lanes to a peer, and their caches share the heap. */
+    @Override
+    public ConsensusLimits limits() {
+        ConsensusLimits whole = node.limits();
+        long least = Math.min(whole.windowBytes(), whole.appendBytes());
+        return new ConsensusLimits(
+                whole.appendBytes(),
+                Math.max(least, whole.windowBytes() / LIMIT_DIVISOR),
+                whole.windowMessages(),
+                whole.cacheBytes() / CACHE_DIVISOR,
+                Math.max(Math.min(least, whole.applyBytes()), whole.applyBytes() / LIMIT_DIVISOR),
+                whole.budgetBytes(),
+                whole.snapshotEveryBytes(),
+                whole.logTailBytes(),
+                whole.chunkBytes());
+    }
+
+    @Override
+    public long memoryBudget(long wanted) {
+        return node.memoryBudget(wanted);
+    }
+
+    @Override
+    public synchronized EventThread newThread(String name) {
+        SharedEventThread thread = pools.acquire(name, identity.group());
+        threads.add(thread);
+        if (name.equals("loop")) {
+            transport.bundleOn(thread.pooled());
+        }
+        if (isClosed) {
+            thread.close();
+        }
+        return thread;
+    }
+
+    @Override
+    public Disk disk() {
+        return folder.disk();
+    }
+
+    @Override
+    public Path stateFolder() throws IOException {
+        return folder.stateFolder();
+    }
+
+    @Override
+    public LogStore openLog(Durability durability) throws IOException {
+        return folder.openLog(durability);
+    }
+
+    @Override
+    public String setLogAside(boolean again) throws IOException {
+        return folder.setLogAside(again);
+    }
+
+    @Override
+    public boolean isLogVolatile() {
+        return folder.isLogVolatile();
+    }
+
+    @Override
+    public Transport openTransport() {
+        return transport;
+    }
+
+    /** Does not wait for the threads, because other replicas need the caller's thread; see {@link #ended}. */
+    @Override
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        threads.forEach(SharedEventThread::close);
+        folder.close();
+        var unused = CompletableFuture.allOf(
+                        threads.stream().map(SharedEventThread::ended).toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> ended.complete(null));
+    }
+
+    /** Returns a stage that completes when this environment is closed, and no task of the replica runs any more. */
+    public CompletionStage<Void> ended() {
+        return ended;
+    }
+}

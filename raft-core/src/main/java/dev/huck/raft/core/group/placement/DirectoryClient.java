@@ -1,0 +1,99 @@
+package dev.huck.raft.core.group.placement;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Reads and changes the directory of groups from any node. Stages complete on the node's thread for groups. Thread-safe. */
+public final class DirectoryClient {
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final EventThread thread;
+
+    /** @param context of the default group */
+    public DirectoryClient(SharedConnectionContext context, StateMachineRunner runner, EventThread thread) {
+        this.context = context;
+        this.runner = runner;
+        this.thread = thread;
+    }
+
+    /** Returns this node's directory, which may lag. */
+    public GroupDirectory current() {
+        return runner.directory().get();
+    }
+
+    public Configuration.Settings settings() {
+        return runner.directory().settings();
+    }
+
+    /** Returns the default group, whose members are the cluster's nodes. */
+    public ClusterAdmin cluster() {
+        return context.cluster();
+    }
+
+    public long now() {
+        return context.clock().getAsLong();
+    }
+
+    /** Returns the directory with all changes that were acknowledged before this call. */
+    public CompletionStage<GroupDirectory> read() {
+        return onThread(catchUp(runner).thenApply(passed -> current()));
+    }
+
+    /** Returns a stage that completes when a group's state on this node has all acknowledged writes. */
+    CompletionStage<Void> catchUp(StateMachineRunner group) {
+        return group.readBarrier(4 * settings().electionMaxNanos());
+    }
+
+    /**
+     * Writes a command of {@link DirectoryCommands}.
+     *
+     * @return the reply, once {@link #current} includes the change; the stage fails with a {@link HuckException}
+     */
+    public CompletionStage<Long> write(Command command) {
+        LocalClient client = LocalClient.forwarding(context, runner);
+        client.waitForLeaders();
+        return onThread(client.write(command).thenCompose(answer -> {
+            client.close();
+            if (answer.result() instanceof Result.Error error) {
+                throw switch (answer.outcome()) {
+                    case UNKNOWN -> new HuckException.OutcomeUnknown(error.message());
+                    case REFUSED -> new HuckException.Busy(error.message());
+                    case ANSWERED -> new HuckException.Rejected(error.message());
+                };
+            }
+            return catchUp(runner).handle((passed, failure) -> {
+                if (failure != null) {
+                    throw new HuckException.OutcomeUnknown(
+                            "UNKNOWN the change is recorded, but this node can't follow it: see RAFT GROUP LIST");
+                }
+                return answer.result().asLong();
+            });
+        }));
+    }
+
+    /** Returns a copy of a stage that completes on the thread for groups, without a {@link CompletionException}. */
+    public <T> CompletionStage<T> onThread(CompletionStage<T> stage) {
+        CompletableFuture<T> copy = new CompletableFuture<>();
+        stage.whenComplete((value, failure) -> thread.execute(() -> {
+            if (failure == null) {
+                copy.complete(value);
+            } else {
+                boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+                copy.completeExceptionally(isWrapped ? failure.getCause() : failure);
+            }
+        }));
+        return copy;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.huck.raft.core.group.placement;
+
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Does the work of a group's leader for the directory: reports the leadership, changes the members, and hands over to the
+ * preferred leader. One instance for each replica; used on the thread for groups.
+ */
+public final class GroupLeaderAgent {
+    /** The preferred leader must keep up for this many election timeouts, which is half a minute by default. */
+    private static final int STABLE_ELECTION_TIMEOUTS = 25;
+
+    private final DirectoryClient directory;
+    private final ClusterAdmin cluster;
+    private final StateMachineRunner runner;
+    private final BackgroundStep membership;
+    private final BackgroundStep report;
+
+    /** When this node first saw that a replica is leaving, by the replica's number. */
+    private final Map<Long, Long> leavingSince = new TreeMap<>();
+
+    private String candidate = "";
+    private long candidateSince;
+    private long earlierCommitIndex;
+    private long earlierCommitAt;
+
+    /** @param wake asks for another call of {@link #reconcile} */
+    public GroupLeaderAgent(DirectoryClient directory, ClusterAdmin cluster, StateMachineRunner runner, Runnable wake) {
+        this.directory = directory;
+        this.cluster = cluster;
+        this.runner = runner;
+        this.membership = new BackgroundStep(directory, wake);
+        this.report = new BackgroundStep(directory, wake);
+    }
+
+    /** @param group the record of this replica's group, which may lag */
+    public void reconcile(GroupRecord group) {
+        NodeStatus status = cluster.status();
+        if (status.role() != Role.LEADER || status.clusterId() != group.clusterId()) {
+            candidate = "";
+            return;
+        }
+        if (!status.id().equals(group.leader().node())
+                && status.term() > group.leader().term()
+                && report.isIdle()) {
+            report.start(directory.write(DirectoryCommands.leader(group, status.id(), status.term())));
+        }
+        if (!membership.isIdle() || !isStable(status)) {
+            return;
+        }
+        if (!plan(group, status).isEmpty()) {
+            membership.start(takeStep(group, status));
+        } else if (isPreferredLeaderReady(group, status)) {
+            candidate = "";
+            membership.start(cluster.transferLeadership(group.leader().preferred()));
+        }
+    }
+
+    private static boolean isStable(NodeStatus status) {
+        return status.configuration().committed() && !status.configuration().joint();
+    }
+
+    private List<MembershipPlanner.Step> plan(GroupRecord group, NodeStatus status) {
+        Map<String, String> addresses = new TreeMap<>();
+        if (!group.isSettled() || status.members().size() != group.replicas().size()) {
+            directory.cluster().status().members().forEach(node -> addresses.put(node.id(), node.address()));
+        }
+        leavingSince.keySet().removeIf(number -> group.replica(number) == null);
+        long now = directory.now();
+        return MembershipPlanner.plan(
+                group,
+                status,
+                addresses,
+                replica -> now - leavingSince.computeIfAbsent(replica.number(), number -> now)
+                        > directory.settings().electionMinNanos());
+    }
+
+    /**
+     * Takes a step that is based on a directory and a configuration that were both current at the same moment: the
+     * configuration is the same before and after the directory is read. A membership change is valid only for that
+     * configuration. So no replica is promoted after the directory has allowed its deletion.
+     */
+    private CompletionStage<?> takeStep(GroupRecord known, NodeStatus before) {
+        return directory.read().thenCompose(latest -> directory
+                .onThread(directory.catchUp(runner))
+                .thenCompose(passed -> {
+                    GroupRecord group = latest.group(known.name(), known.id());
+                    NodeStatus status = cluster.status();
+                    boolean isUnchanged = isStable(status)
+                            && status.role() == Role.LEADER
+                            && status.configuration().index()
+                                    == before.configuration().index()
+                            && memberStates(status).equals(memberStates(before));
+                    List<MembershipPlanner.Step> steps =
+                            group == null || !isUnchanged ? List.of() : plan(group, status);
+                    // A step that keeps failing, such as inviting a node that is down, must not hold up the others.
+                    return group == null || steps.isEmpty()
+                            ? CompletableFuture.completedFuture(true)
+                            : take(steps.get((int) (membership.attempts() % steps.size())), group, status)
+                                    .thenApply(done -> true);
+                }));
+    }
+
+    private static List<String> memberStates(NodeStatus status) {
+        return status.members().stream()
+                .map(member -> member.storeId() + " " + member.voting())
+                .sorted()
+                .toList();
+    }
+
+    private CompletionStage<?> take(MembershipPlanner.Step step, GroupRecord group, NodeStatus status) {
+        if (step instanceof MembershipPlanner.ChangeDirectory change) {
+            return directory.write(change.command());
+        }
+        if (step instanceof MembershipPlanner.ChangeMembers change) {
+            MembershipChange.Builder builder = MembershipChange.builder();
+            return cluster.changeMembersOf(
+                    status,
+                    switch (change.kind()) {
+                        case ADD_LEARNER -> builder.addLearner(change.member());
+                        case PROMOTE -> builder.promote(change.member());
+                        default -> builder.remove(change.member());
+                    });
+        }
+        return cluster.transferLeadership(successor(group, status));
+    }
+
+    /** Returns a voter that stays, preferably the preferred leader; empty for the most up-to-date voter. */
+    private String successor(GroupRecord group, NodeStatus status) {
+        return status.members().stream()
+                .filter(member -> member.voter()
+                        && !member.id().equals(status.id())
+                        && group.nodes().contains(member.id()))
+                .filter(member -> !cluster.isUnresponsive(member.storeId()))
+                .map(MemberInfo::id)
+                .max(Comparator.comparing(group.leader().preferred()::equals))
+                .orElse("");
+    }
+
+    /** Whether the preferred leader has responded and kept up for long enough. A node that has just returned is still busy. */
+    private boolean isPreferredLeaderReady(GroupRecord group, NodeStatus status) {
+        long now = directory.now();
+        long timeout = directory.settings().electionMaxNanos();
+        String preferred = group.leader().preferred();
+        MemberInfo member = status.members().stream()
+                .filter(each -> each.id().equals(preferred) && each.voter() && !preferred.equals(status.id()))
+                .findAny()
+                .orElse(null);
+        boolean keepsUp = member != null && !cluster.isUnresponsive(member.storeId());
+        if (now - earlierCommitAt > timeout || !candidate.equals(preferred)) {
+            keepsUp &= member != null && member.appliedIndex().orElse(earlierCommitIndex) >= earlierCommitIndex;
+            earlierCommitIndex = status.commitIndex();
+            earlierCommitAt = now;
+        }
+        if (!keepsUp || !candidate.equals(preferred)) {
+            candidate = preferred;
+            candidateSince = now;
+        }
+        return now - candidateSince > STABLE_ELECTION_TIMEOUTS * timeout;
+    }
+}

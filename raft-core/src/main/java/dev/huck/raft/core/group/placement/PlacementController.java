@@ -1,0 +1,100 @@
+package dev.huck.raft.core.group.placement;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out rebalancing and draining, spreads the leaders, and gives up groups whose creation has stalled. Acts only on the
+ * default group's leader. Used on the thread for groups.
+ */
+public final class PlacementController {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    private final DirectoryClient directory;
+    private final BackgroundStep step;
+    private final long creationTimeoutNanos;
+
+    /** The groups that are being created, by id. */
+    private final Map<Long, Creation> creations = new TreeMap<>();
+
+    private GroupDirectory plannedFor = GroupDirectory.EMPTY;
+    private List<String> plannedWith = List.of();
+
+    /** The state of a group's creation, and since when that state has not changed. */
+    private record Creation(GroupRecord group, long since) {}
+
+    /** @param wake asks for another call of {@link #reconcile} */
+    public PlacementController(DirectoryClient directory, Duration creationTimeout, Runnable wake) {
+        this.directory = directory;
+        this.step = new BackgroundStep(directory, wake);
+        this.creationTimeoutNanos = creationTimeout.toNanos();
+    }
+
+    public void reconcile() {
+        NodeStatus status = directory.cluster().status();
+        if (status.role() != Role.LEADER) {
+            creations.clear();
+            return;
+        }
+        Command change = step.isIdle() ? nextChange(directory.current(), status.members()) : null;
+        if (change != null) {
+            step.start(directory.write(change));
+        }
+    }
+
+    private @Nullable Command nextChange(GroupDirectory current, List<MemberInfo> members) {
+        GroupRecord stalled = findStalledCreation(current);
+        if (stalled != null) {
+            LOG.warn("giving up the group '{}': not all of {} have joined it", stalled.name(), stalled.nodes());
+            return DirectoryCommands.abandon(stalled);
+        }
+        for (String node : current.drained()) {
+            if (members.stream().noneMatch(member -> member.id().equals(node))
+                    && current.groupsOn(node).isEmpty()) {
+                return DirectoryCommands.drain(node, false);
+            }
+        }
+        List<String> available = members.stream()
+                .filter(member -> !directory.cluster().isUnresponsive(member.storeId()))
+                .map(MemberInfo::id)
+                .toList();
+        if (current.isSame(plannedFor) && available.equals(plannedWith)) {
+            return null;
+        }
+        Command change = PlacementPlanner.next(current, available);
+        if (change == null) {
+            plannedFor = current;
+            plannedWith = available;
+        }
+        return change;
+    }
+
+    private @Nullable GroupRecord findStalledCreation(GroupDirectory current) {
+        long now = directory.now();
+        creations.values().removeIf(each -> !each.group()
+                .equals(current.group(each.group().name())));
+        for (GroupRecord group : current.groups().values()) {
+            if (!group.isReady()
+                    && now
+                                    - creations
+                                            .computeIfAbsent(group.id(), id -> new Creation(group, now))
+                                            .since()
+                            > creationTimeoutNanos) {
+                return group;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,124 @@
+package dev.huck.raft.core.group.routing;
+
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.core.group.connection.GroupConnection;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the output of all groups to one client, and applies backpressure in both directions. Guarded by its {@link RouterLock},
+ * unless stated otherwise.
+ */
+final class ClientOutput {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientOutput.class);
+
+    final RouterLock lock = new RouterLock(this::afterEvents);
+    final ReplyMerger merger = new ReplyMerger();
+
+    /** Thread-safe. */
+    final ConnectionBackpressure backpressure;
+
+    private final ClientConnection client;
+    private final long maxWaitingBytes;
+
+    /** The connections that have unflushed commands. */
+    private final Set<GroupConnection> touched = new LinkedHashSet<>();
+
+    /** The bytes that were written while the client did not read, by the connection that must be told later. */
+    private final Map<GroupConnection, Long> unconsumed = new LinkedHashMap<>();
+
+    private boolean isWriting;
+    private boolean isDisconnecting;
+    private volatile boolean isClosed;
+
+    ClientOutput(SwitchableConnection connection, ClientMemoryBudget budget) {
+        this.client = connection.client();
+        this.backpressure = new ConnectionBackpressure(budget, connection::setRouterReading);
+        this.maxWaitingBytes = budget.connectionLimit();
+    }
+
+    /** Flushes a connection at the end of the current batch. */
+    void touch(GroupConnection connection) {
+        touched.add(connection);
+    }
+
+    /** Closes the client's connection after the replies that are ready. */
+    void disconnect() {
+        isDisconnecting = true;
+    }
+
+    /** Whether no further command may run, because the client has left or is being disconnected. */
+    boolean isEnding() {
+        return isDisconnecting || isClosed;
+    }
+
+    /** Discards all further output, because the client has left. */
+    void closed() {
+        isClosed = true;
+    }
+
+    /** Called when the client has read enough. Thread-safe. */
+    void writable() {
+        lock.post(() -> {});
+    }
+
+    private @Nullable Runnable afterEvents() {
+        touched.forEach(GroupConnection::flush);
+        touched.clear();
+        if (isWriting) {
+            return null;
+        }
+        if (!unconsumed.isEmpty() && client.isWritable()) {
+            unconsumed.forEach(GroupConnection::consumed);
+            unconsumed.clear();
+        }
+        ReplyMerger.Batch batch = merger.take();
+        isDisconnecting |= merger.waitingBytes() > maxWaitingBytes;
+        if (batch == null) {
+            return isDisconnecting && !isClosed ? this::close : null;
+        }
+        isWriting = true;
+        return () -> write(batch);
+    }
+
+    private void close() {
+        isClosed = true;
+        client.close();
+    }
+
+    /** Runs without the lock. */
+    private void write(ReplyMerger.Batch batch) {
+        try {
+            if (!isClosed) {
+                batch.writeTo(client);
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("can't send replies to {}; closing its connection", client.remote(), e);
+            close();
+        }
+        backpressure.end(batch.commands(), batch.reservedBytes());
+        lock.postFromTask(() -> written(batch));
+    }
+
+    private void written(ReplyMerger.Batch batch) {
+        isWriting = false;
+        for (ReplyMerger.Item item : batch.items()) {
+            consume(item);
+        }
+    }
+
+    /** Lets the item's group send further output, as soon as the client reads. */
+    void consume(ReplyMerger.Item item) {
+        GroupConnection source = item.source();
+        if (source != null) {
+            unconsumed.merge(source, item.output().cost(), Long::sum);
+        }
+    }
+}

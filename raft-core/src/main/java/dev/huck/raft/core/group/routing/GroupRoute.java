@@ -1,0 +1,484 @@
+package dev.huck.raft.core.group.routing;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.group.connection.GroupConnection;
+import dev.huck.raft.core.group.connection.GroupEndpoint;
+import dev.huck.raft.core.group.connection.LocalGroupConnection;
+import dev.huck.raft.core.group.connection.RecordingConnection;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's way to one group. It holds commands while the group can't be reached, and changes to another replica only when
+ * the previous replica has answered everything, so commands take effect in order. Guarded by the {@link RouterLock}.
+ */
+final class GroupRoute {
+    /** The id of a group that is known only by its name so far. */
+    static final long UNRESOLVED = -1;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int MAX_RETRY_FACTOR = 10;
+
+    private final RouteContext context;
+    private final ClientOutput output;
+    private final String name;
+    private final ArrayDeque<RoutedCommand> held = new ArrayDeque<>();
+    private final Set<GroupEndpoint> refused = new HashSet<>();
+    private long id;
+    private @Nullable Machine prototype;
+    private @Nullable Link link;
+    private long seenVersion;
+    private boolean isResolving;
+    private boolean isRetryScheduled;
+    private int retries;
+    private boolean isClosing;
+    private boolean hasInputEnded;
+    private volatile long seenIndex;
+    private volatile boolean hasState;
+    private volatile boolean mayBeBlocked;
+
+    GroupRoute(RouteContext context, String name, long id) {
+        this.context = context;
+        this.output = context.output();
+        this.name = name;
+        this.id = id;
+    }
+
+    /** Connects this route permanently to the default group's handler, and returns that connection. */
+    LocalGroupConnection connectHome(ClientHandler handler, Consumer<RecordingConnection> switcher) {
+        Link home = new Link(null);
+        RecordingConnection recording = new RecordingConnection(context.client(), home);
+        LocalGroupConnection connection = new LocalGroupConnection(handler, recording, closed -> {});
+        home.connection = connection;
+        link = home;
+        prototype = handler.context().machine();
+        switcher.accept(recording);
+        return connection;
+    }
+
+    /** Returns a state machine of the group's kind, for its command table; null if the kind is unknown. */
+    @Nullable
+    Machine prototype() {
+        if (prototype == null) {
+            GroupRecord group = context.locator().directory().group(name);
+            prototype = group == null ? null : context.locator().prototype(group.kind());
+        }
+        return prototype;
+    }
+
+    /** Returns the highest log index that the group's replies have reflected. Thread-safe. */
+    long seenIndex() {
+        return seenIndex;
+    }
+
+    /** Whether the client has a transaction or a subscription in the group. Thread-safe. */
+    boolean hasState() {
+        return hasState;
+    }
+
+    /** Whether the oldest unanswered command is a blocking command. Thread-safe. */
+    boolean mayBeBlocked() {
+        return mayBeBlocked;
+    }
+
+    /** Whether the route has neither commands nor a connection. */
+    boolean isIdle() {
+        return held.isEmpty() && link == null;
+    }
+
+    void add(RoutedCommand request) {
+        held.add(request);
+        advance();
+    }
+
+    CompletionStage<Boolean> unblock(boolean withError) {
+        return link == null
+                ? CompletableFuture.completedFuture(false)
+                : link.connection().unblock(withError);
+    }
+
+    void inputEnded() {
+        hasInputEnded = true;
+        advance();
+    }
+
+    /** Leaves the group once all commands are answered. */
+    void closeWhenIdle() {
+        isClosing = true;
+        advance();
+    }
+
+    /** Leaves the group at once, because the client has disconnected. */
+    void close() {
+        Link last = link;
+        disconnect();
+        if (last != null) {
+            last.sent.forEach(request -> request.fail("ERR the client has left"));
+        }
+        failHeld("ERR the client has left");
+    }
+
+    private void advance() {
+        if (!held.isEmpty() && !output.isEnding()) {
+            Link ready = connect();
+            while (ready != null && !held.isEmpty()) {
+                ready.send(held.remove());
+            }
+        }
+        Link current = link;
+        if (current == null) {
+            return;
+        }
+        if (held.isEmpty() && current.sent.isEmpty() && (isClosing || (current.isRetiring && !hasState))) {
+            disconnect();
+        } else if (held.isEmpty() && hasInputEnded && !current.hasInputEnded) {
+            current.hasInputEnded = true;
+            current.connection().flush();
+            current.connection().inputEnded();
+        }
+    }
+
+    /** Returns the link over which the held commands can be sent now; null if they must wait or have failed. */
+    private @Nullable Link connect() {
+        Link current = link;
+        long version = context.locator().version();
+        if (current != null && (current.endpoint == null || (version == seenVersion && !current.isRetiring))) {
+            return current;
+        }
+        GroupRecord group = findGroup();
+        if (group == null) {
+            return null;
+        }
+        GroupEndpoint best = group.isReady() ? context.locator().endpoint(group, refused) : null;
+        if (current != null) {
+            if (!current.isRetiring && (best == null || best.equals(current.endpoint))) {
+                seenVersion = version;
+                return current;
+            }
+            if (!current.sent.isEmpty() || hasState) {
+                return current.sent.isEmpty() ? current : null;
+            }
+            disconnect();
+        }
+        if (best == null) {
+            waitForGroup();
+            return null;
+        }
+        Link opened = new Link(best);
+        opened.connection = best.open(id, context.client(), seenIndex, opened);
+        seenVersion = version;
+        link = opened;
+        return opened;
+    }
+
+    private @Nullable GroupRecord findGroup() {
+        if (id == UNRESOLVED) {
+            resolve();
+            return null;
+        }
+        GroupRecord group = context.locator().directory().group(name, id);
+        if (group == null) {
+            failHeld("NOTFOUND the group '" + name + "' has been dropped; nothing was done");
+        }
+        return group;
+    }
+
+    private void resolve() {
+        if (isResolving) {
+            return;
+        }
+        isResolving = true;
+        int waiting = held.size();
+        context.resolver()
+                .resolve(name)
+                .whenComplete((group, failure) -> output.lock.post(() -> {
+                    isResolving = false;
+                    if (failure == null) {
+                        id = group.id();
+                        prototype = null;
+                    } else {
+                        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+                        for (int i = 0; i < waiting && !held.isEmpty(); i++) {
+                            held.remove().fail(ApplicationErrors.message(cause));
+                        }
+                    }
+                    advance();
+                }));
+    }
+
+    private void waitForGroup() {
+        long now = context.now();
+        while (!held.isEmpty()
+                && now - held.getFirst().since() > context.locator().waitNanos()) {
+            held.remove().fail("CLUSTERDOWN no replica of the group '" + name + "' can be reached; nothing was done");
+        }
+        if (!held.isEmpty()) {
+            retryLater();
+        }
+    }
+
+    private void retryLater() {
+        if (isRetryScheduled) {
+            return;
+        }
+        isRetryScheduled = true;
+        retries = Math.min(MAX_RETRY_FACTOR, retries + 1);
+        context.locator()
+                .schedule(
+                        retries * RETRY_NANOS,
+                        () -> output.lock.post(() -> {
+                            isRetryScheduled = false;
+                            if (link == null) {
+                                refused.clear();
+                            } else {
+                                link.unblockIfRetiring();
+                            }
+                            advance();
+                        }));
+    }
+
+    private void failHeld(String error) {
+        while (!held.isEmpty()) {
+            held.remove().fail(error);
+        }
+    }
+
+    private void disconnect() {
+        Link last = link;
+        link = null;
+        hasState = false;
+        mayBeBlocked = false;
+        if (last != null) {
+            last.connection().close();
+            if (last.tracking != null) {
+                // No replica remembers which keys the client has cached.
+                last.push(RecordedOutput.invalidation(null), null);
+            }
+        }
+    }
+
+    private @Nullable CommandSpec specOf(RoutedCommand request) {
+        Machine machine = prototype();
+        Command command = request.command();
+        return machine == null || command == null ? null : machine.commands().spec(command);
+    }
+
+    private boolean hasFlag(@Nullable RoutedCommand request, String flag) {
+        CommandSpec spec = request == null ? null : specOf(request);
+        return spec != null && spec.flags().contains(flag);
+    }
+
+    /** Whether a command may begin a transaction or a subscription, on which the client's later commands depend. */
+    private boolean mayCreateState(RoutedCommand request) {
+        CommandSpec spec = specOf(request);
+        Command command = request.command();
+        if (spec == null) {
+            return command != null && LocalGroupConnection.changesSubscriptions(command);
+        }
+        return spec.categories().contains("@transaction")
+                || (spec.keySpecs().isEmpty()
+                        && Collections.disjoint(
+                                spec.flags(), Set.of("write", "readonly", "may_replicate", "may_grow")));
+    }
+
+    /** The connection to one replica, with its unanswered commands. */
+    private final class Link implements GroupConnection.Listener {
+        /** Null for the default group, which is always on this node. */
+        private final @Nullable GroupEndpoint endpoint;
+
+        private final ArrayDeque<RoutedCommand> sent = new ArrayDeque<>();
+        private @Nullable GroupConnection connection;
+        private @Nullable TrackingOptions tracking;
+
+        /** Writes invalidations, also those that arrive after tracking was turned off. */
+        private TrackingOptions.InvalidationWriter invalidations = (sink, keys) -> {};
+
+        private ReplyMerger.@Nullable Slot lastAnswered;
+        private boolean isRetiring;
+        private boolean hasInputEnded;
+
+        Link(@Nullable GroupEndpoint endpoint) {
+            this.endpoint = endpoint;
+        }
+
+        GroupConnection connection() {
+            return Objects.requireNonNull(connection);
+        }
+
+        void send(RoutedCommand request) {
+            GroupConnection to = connection();
+            Command command = request.command();
+            Consumer<ClientHandler> operation = request.operation();
+            if (endpoint != null) {
+                updateTracking(request);
+            }
+            if (command != null) {
+                sent.add(request);
+                to.submit(command, request.options(), request.settings());
+            } else if (operation != null && to instanceof LocalGroupConnection local) {
+                sent.add(request);
+                local.run(operation, request.settings());
+            }
+            if (sent.size() == 1) {
+                mayBeBlocked = hasFlag(sent.peek(), "blocking");
+            }
+            output.touch(to);
+        }
+
+        @SuppressWarnings("ReferenceEquality") // each change of the options creates a new instance
+        private void updateTracking(RoutedCommand request) {
+            TrackingOptions wanted = request.tracking();
+            if (wanted != tracking) {
+                tracking = wanted;
+                invalidations = wanted == null ? invalidations : wanted.writer();
+                sent.add(request.trackingOnly());
+                connection().track(wanted, request.settings());
+            }
+        }
+
+        @Override
+        public void received(List<RecordedOutput> outputs, long index, boolean hasStateNow) {
+            post(() -> {
+                seenIndex = Math.max(seenIndex, index);
+                hasState = hasStateNow;
+                retries = 0;
+                for (RecordedOutput each : outputs) {
+                    if (each.isAnswer()) {
+                        answer(each);
+                    } else {
+                        push(each, connection);
+                    }
+                }
+                mayBeBlocked = hasFlag(sent.peek(), "blocking");
+                unblockIfRetiring();
+            });
+        }
+
+        private void answer(RecordedOutput reply) {
+            RoutedCommand request = sent.poll();
+            if (request == null) {
+                output.disconnect(); // Further replies would not match the client's commands.
+                return;
+            }
+            ReplyMerger.Item item = new ReplyMerger.Item(reply, connection, null);
+            if (request.slot() == null) {
+                output.consume(item);
+            } else if (isRetiring
+                    && sent.isEmpty()
+                    && ReplyCodec.errorOf(reply.bytes()) != null
+                    && ReplyCodec.isError(reply.bytes(), "UNBLOCKED")) {
+                held.addFirst(request.sentAt(context.now()));
+                return;
+            } else {
+                lastAnswered = request.slot();
+            }
+            request.onAnswer()
+                    .accept(
+                            reply.type() == RecordedOutput.Type.TAKEOVER
+                                    ? context.takeover(name, prototype(), request)
+                                    : item);
+        }
+
+        void push(RecordedOutput message, @Nullable GroupConnection source) {
+            TrackingOptions.InvalidationWriter writer = invalidations;
+            ReplyMerger.Item item = new ReplyMerger.Item(
+                    message,
+                    source,
+                    switch (message.type()) {
+                        case INVALIDATION -> client -> writer.write(client.replies(), message.keys());
+                        case DELIVERY_CHECK ->
+                            client -> {
+                                client.flush();
+                                client.whenSent(message.whenSent());
+                            };
+                        default -> null;
+                    });
+            RoutedCommand next = sent.peek();
+            Command command = next == null ? null : next.command();
+            ReplyMerger.Slot slot = next == null ? null : next.slot();
+            if (command != null && slot != null && LocalGroupConnection.changesSubscriptions(command)) {
+                output.merger.addBefore(slot, item);
+            } else {
+                output.merger.addAfter(lastAnswered, item);
+            }
+        }
+
+        @Override
+        public void retiring() {
+            post(() -> {
+                isRetiring = true;
+                refused.add(endpoint);
+                unblockIfRetiring();
+            });
+        }
+
+        /** Ends a blocked command, so that it can block again at another replica. It may not have blocked yet. */
+        void unblockIfRetiring() {
+            if (isRetiring && mayBeBlocked && sent.size() == 1 && !isRetryScheduled) {
+                connection().unblock(true);
+                retryLater();
+            }
+        }
+
+        @Override
+        public void ended(GroupConnection.EndReason reason) {
+            post(() -> {
+                boolean mayHaveRun = reason != GroupConnection.EndReason.REFUSED;
+                if (reason == GroupConnection.EndReason.DISCONNECTED) {
+                    output.disconnect();
+                    return;
+                }
+                if (mayHaveRun && (hasState || sent.stream().anyMatch(GroupRoute.this::mayCreateState))) {
+                    output.disconnect();
+                }
+                refused.add(endpoint);
+                sent.removeIf(request -> request.slot() == null);
+                disconnect();
+                if (mayHaveRun && !sent.stream().allMatch(request -> hasFlag(request, "readonly"))) {
+                    failSent();
+                }
+                while (!sent.isEmpty()) {
+                    held.addFirst(mayHaveRun ? sent.removeLast().sentAt(context.now()) : sent.removeLast());
+                }
+            });
+        }
+
+        /** Reads fail too, because they would see the client's later writes if they were sent again. */
+        private void failSent() {
+            for (RoutedCommand request = sent.poll(); request != null; request = sent.poll()) {
+                String cause = " the replica of the group '" + name + "' has stopped or can't be reached; ";
+                request.fail(
+                        hasFlag(request, "readonly")
+                                ? "CLUSTERDOWN" + cause + "nothing was done"
+                                : "UNKNOWN" + cause + "the command may take effect");
+            }
+        }
+
+        /** Handles an event of this link, unless the route has left the link. */
+        private void post(Runnable event) {
+            output.lock.post(() -> {
+                if (equals(link)) {
+                    event.run();
+                    advance();
+                }
+            });
+        }
+    }
+}

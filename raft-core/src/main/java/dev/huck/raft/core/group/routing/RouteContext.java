@@ -1,0 +1,50 @@
+package dev.huck.raft.core.group.routing;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import dev.huck.raft.core.group.connection.ClientDescription;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupResolver;
+import dev.huck.raft.core.server.machine.RecordingApplier;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the routes of one client share.
+ *
+ * @param home the handler of the default group, which knows the client's user
+ */
+record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, ClientHandler home) {
+    long now() {
+        return home.context().clock().getAsLong();
+    }
+
+    GroupResolver resolver() {
+        return new GroupResolver(home.context(), home.runner());
+    }
+
+    /**
+     * Returns the item that hands the connection over to another protocol. The new handler runs on this node, with a client
+     * of the group, so it works wherever the group's replicas are.
+     */
+    ReplyMerger.Item takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
+        RecordingApplier routing = new RecordingApplier(home.caller());
+        if (prototype != null) {
+            prototype.command(routing, Objects.requireNonNull(request.command()));
+        }
+        Function<ByteConnection, ByteHandler> opener = routing.opener();
+        Supplier<Client> clients = home.clientsOfCurrentUser();
+        return ReplyMerger.Item.of(connection -> {
+            connection.flush();
+            if (opener == null || !connection.takeOver(opener, () -> RoutingSession.select(clients.get(), group))) {
+                connection.replies().error("ERR this node can't hand the connection over to the command");
+                connection.flush();
+                connection.close();
+            }
+        });
+    }
+}

@@ -1,0 +1,107 @@
+package dev.huck.raft.core.model.group;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.core.model.entry.SessionTag;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Builds the log commands that change the {@link GroupDirectory}. {@link DirectoryUpdater} applies them. */
+public final class DirectoryCommands {
+    private static final String WORD = "directory";
+
+    private DirectoryCommands() {}
+
+    /** Whether an internal command was built by this class, on any node. */
+    public static boolean includes(Command command) {
+        return command.name().equals(SessionTag.ENGINE) && command.count() > 1 && command.is(0, WORD);
+    }
+
+    /**
+     * Creates a group on those of the candidates that have the fewest replicas. The reply is the group's id.
+     *
+     * @param limit the maximum number of replicas on one node
+     */
+    public static Command create(
+            String name, String kind, int replicas, boolean isPinned, int limit, List<String> candidates) {
+        return of("create", List.of(name, kind, replicas, isPinned, limit), candidates);
+    }
+
+    /** Changes the nodes of a group for an operator, which pins the group. */
+    public static Command place(GroupRecord group, int limit, List<String> nodes) {
+        return of("place", List.of(group.name(), group.id(), limit), nodes);
+    }
+
+    /** Changes the nodes of a group, unless they have changed since the given record. */
+    public static Command move(GroupRecord group, List<String> nodes) {
+        return of("move", List.of(group.name(), group.id(), group.placement().version()), nodes);
+    }
+
+    public static Command drop(GroupRecord group) {
+        return about("drop", group);
+    }
+
+    /** Drops a group, unless it has become ready. */
+    public static Command abandon(GroupRecord group) {
+        return about("abandon", group);
+    }
+
+    /**
+     * Records the identity of a replica's folder. Only the first claim counts, so a group is founded once.
+     *
+     * @param clusterId the cluster that the replica has founded; 0 for none
+     */
+    public static Command claim(GroupRecord group, ReplicaRecord replica, long storeId, long clusterId) {
+        return about("claim", group, replica.number(), storeId, clusterId);
+    }
+
+    public static Command lost(GroupRecord group, ReplicaRecord replica) {
+        return about("lost", group, replica.number());
+    }
+
+    public static Command joined(GroupRecord group, ReplicaRecord replica) {
+        return about("joined", group, replica.number());
+    }
+
+    /** Makes a replica leave, unless the group's nodes have changed since the given record. */
+    public static Command retire(GroupRecord group, ReplicaRecord replica) {
+        return about("retire", group, replica.number(), group.placement().version());
+    }
+
+    /** Records that a leaving replica is no member of its group, so that its node may delete it. */
+    public static Command removed(GroupRecord group, ReplicaRecord replica) {
+        return about("removed", group, replica.number());
+    }
+
+    public static Command leader(GroupRecord group, String node, long term) {
+        return about("leader", group, node, term);
+    }
+
+    public static Command prefer(GroupRecord group, String node) {
+        return about("prefer", group, node);
+    }
+
+    public static Command drain(String node, boolean isDrained) {
+        return of("drain", List.of(node, isDrained), List.of());
+    }
+
+    public static Command rebalance(boolean isOn) {
+        return of("rebalance", List.of(isOn), List.of());
+    }
+
+    /** Ends rebalancing, and clears all marks of drained nodes. */
+    public static Command cancel() {
+        return of("cancel", List.of(), List.of());
+    }
+
+    private static Command about(String change, GroupRecord group, Object... arguments) {
+        return of(change, List.of(group.name(), group.id()), List.of(arguments));
+    }
+
+    private static Command of(String change, List<?> first, List<?> rest) {
+        return Command.of(
+                SessionTag.ENGINE,
+                Stream.of(List.of(WORD, change), first, rest)
+                        .flatMap(List::stream)
+                        .toArray());
+    }
+}

@@ -1,0 +1,187 @@
+package dev.huck.raft.core.model.group;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.internal.GroupNames;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Applies {@link DirectoryCommands}. A command may be repeated or delayed for any time, and its sender's directory may have
+ * lagged. So each command of a node changes nothing unless the state on which it is based still holds.
+ */
+public final class DirectoryUpdater {
+    private static final int NAME = 2;
+    private static final int ID = 3;
+    private static final int ARGUMENT = 4;
+
+    private DirectoryUpdater() {}
+
+    /**
+     * Returns the changed directory.
+     *
+     * @throws CommandException if an operator's command is refused
+     */
+    public static GroupDirectory apply(GroupDirectory directory, Command command) {
+        return switch (command.string(1)) {
+            case "create" -> create(directory, command);
+            case "drain" -> drain(directory, command.string(2), command.is(3, "true"));
+            case "rebalance" -> directory.withOperations(directory.drained(), command.is(2, "true"));
+            case "cancel" -> directory.cancelled();
+            default -> changeGroup(directory, command);
+        };
+    }
+
+    /** Returns the reply to a command that has been applied: the id of a created group, and otherwise 0. */
+    public static long reply(GroupDirectory before, Command command) {
+        return command.is(1, "create") ? before.nextId() : 0;
+    }
+
+    /** Returns the error for a name that no group has. */
+    public static String notFound(String name) {
+        return "NOTFOUND there is no group named '" + (GroupNames.isValid(name) ? name : "...")
+                + "': see RAFT GROUP LIST";
+    }
+
+    private static GroupDirectory create(GroupDirectory directory, Command command) {
+        String name = command.string(NAME);
+        if (directory.group(name) != null) {
+            throw new CommandException("EXISTS a group named '" + name + "' exists");
+        }
+        Map<String, Integer> replicas = directory.replicaCounts();
+        Map<String, Integer> leaders = directory.preferredLeaderCounts();
+        Comparator<String> byReplicas = Comparator.comparing(node -> replicas.getOrDefault(node, 0));
+        Comparator<String> byLeaders = Comparator.comparing(node -> leaders.getOrDefault(node, 0));
+        List<String> nodes = words(command, 7).stream()
+                .sorted(byReplicas.thenComparing(byLeaders))
+                .limit(command.integer(4))
+                .sorted(byLeaders)
+                .toList();
+        requireCapacity(directory, nodes, command.integer(6));
+        return directory.with(new GroupRecord(
+                directory.nextId(),
+                name,
+                command.string(3),
+                0,
+                false,
+                new GroupRecord.Placement(nodes, command.is(5, "true"), 1),
+                new GroupRecord.Leadership("", 0, nodes.get(0)),
+                List.of()));
+    }
+
+    private static void requireCapacity(GroupDirectory directory, List<String> nodes, long limit) {
+        Map<String, Integer> replicas = directory.replicaCounts();
+        for (String node : nodes) {
+            if (replicas.getOrDefault(node, 0) >= limit) {
+                throw new CommandException("ERR node " + node + " has " + limit
+                        + " replicas, which is the limit of this engine: drop a group, or add nodes");
+            }
+        }
+    }
+
+    private static GroupDirectory drain(GroupDirectory directory, String node, boolean isDrained) {
+        SortedSet<String> drained = new TreeSet<>(directory.drained());
+        if (isDrained) {
+            drained.add(node);
+        } else {
+            drained.remove(node);
+        }
+        return directory.withOperations(drained, directory.isRebalancing());
+    }
+
+    private static GroupDirectory changeGroup(GroupDirectory directory, Command command) {
+        GroupRecord group = directory.group(command.string(NAME), command.integer(ID));
+        if (group == null) {
+            throw new CommandException(notFound(command.string(NAME)));
+        }
+        return switch (command.string(1)) {
+            case "drop" -> directory.without(group.name());
+            case "abandon" -> group.isReady() ? directory : directory.without(group.name());
+            case "place" -> {
+                List<String> nodes = words(command, ARGUMENT + 1);
+                List<String> added = nodes.stream()
+                        .filter(node -> !group.nodes().contains(node))
+                        .toList();
+                requireCapacity(directory, added, command.integer(ARGUMENT));
+                yield directory.with(place(group, nodes, true));
+            }
+            case "move" ->
+                command.integer(ARGUMENT) == group.placement().version()
+                        ? directory.with(place(
+                                group,
+                                words(command, ARGUMENT + 1),
+                                group.placement().isPinned()))
+                        : directory;
+            case "leader" ->
+                command.integer(ARGUMENT + 1) > group.leader().term()
+                        ? directory.with(group.with(new GroupRecord.Leadership(
+                                command.string(ARGUMENT),
+                                command.integer(ARGUMENT + 1),
+                                group.leader().preferred())))
+                        : directory;
+            case "prefer" ->
+                group.nodes().contains(command.string(ARGUMENT))
+                        ? directory.with(prefer(group, command.string(ARGUMENT)))
+                        : directory;
+            default -> {
+                ReplicaRecord replica = group.replica(command.integer(ARGUMENT));
+                yield replica == null ? directory : directory.with(changeReplica(group, replica, command));
+            }
+        };
+    }
+
+    private static GroupRecord place(GroupRecord group, List<String> nodes, boolean isPinned) {
+        if (!group.isReady()) {
+            throw new CommandException("BUSY the group '" + group.name() + "' is still being created; try again");
+        }
+        GroupRecord placed = group.with(
+                new GroupRecord.Placement(nodes, isPinned, group.placement().version() + 1));
+        return nodes.contains(group.leader().preferred()) ? placed : prefer(placed, nodes.get(nodes.size() - 1));
+    }
+
+    private static GroupRecord prefer(GroupRecord group, String node) {
+        return group.with(
+                new GroupRecord.Leadership(group.leader().node(), group.leader().term(), node));
+    }
+
+    private static GroupRecord changeReplica(GroupRecord group, ReplicaRecord replica, Command command) {
+        ReplicaRecord.State state = replica.state();
+        return switch (command.string(1)) {
+            case "claim" -> claim(group, replica, command.integer(ARGUMENT + 1), command.integer(ARGUMENT + 2));
+            case "lost" ->
+                state == ReplicaRecord.State.CLAIMED || state == ReplicaRecord.State.VOTER
+                        ? group.with(replica.with(ReplicaRecord.State.LOST))
+                        : group;
+            case "joined" ->
+                state == ReplicaRecord.State.CLAIMED ? group.with(replica.with(ReplicaRecord.State.VOTER)) : group;
+            case "retire" ->
+                command.integer(ARGUMENT + 1) == group.placement().version()
+                        ? group.with(replica.with(ReplicaRecord.State.LEAVING))
+                        : group;
+            case "removed" ->
+                state == ReplicaRecord.State.LEAVING
+                        ? group.withReplicas(group.replicas().stream()
+                                .filter(other -> other.number() != replica.number())
+                                .toList())
+                        : group;
+            default -> throw new CommandException("ERR the log has a change of groups unknown to this version of Huck");
+        };
+    }
+
+    private static GroupRecord claim(GroupRecord group, ReplicaRecord replica, long storeId, long clusterId) {
+        boolean hasReturned = replica.state() == ReplicaRecord.State.LOST && replica.storeId() == storeId;
+        if (replica.state() != ReplicaRecord.State.NEW && !hasReturned) {
+            return group;
+        }
+        return (group.isFounder(replica) ? group.withClusterId(clusterId) : group)
+                .with(new ReplicaRecord(replica.number(), replica.node(), ReplicaRecord.State.CLAIMED, storeId));
+    }
+
+    private static List<String> words(Command command, int from) {
+        return IntStream.range(from, command.count()).mapToObj(command::string).toList();
+    }
+}

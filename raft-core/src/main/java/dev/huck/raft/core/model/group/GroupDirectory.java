@@ -1,0 +1,109 @@
+package dev.huck.raft.core.model.group;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of a cluster, other than the default group in which this directory is replicated. Immutable.
+ *
+ * @param nextId the next number for a group or a replica. A lower number that the directory does not list has been removed;
+ *     a higher number shows that this copy of the directory lags
+ * @param groups by name
+ * @param drained the ids of the nodes that should have no replica
+ * @param isRebalancing whether replicas should be moved until they are spread evenly
+ * @param cancellations how often an operator has cancelled rebalancing and draining
+ */
+public record GroupDirectory(
+        long nextId,
+        SortedMap<String, GroupRecord> groups,
+        SortedSet<String> drained,
+        boolean isRebalancing,
+        long cancellations) {
+    /** The directory of a cluster that has never had a second group. */
+    public static final GroupDirectory EMPTY = new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0);
+
+    /** The first version of the peer protocol with groups. */
+    public static final int MIN_PROTOCOL = 4;
+
+    public GroupDirectory {
+        groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+        drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
+    }
+
+    /** Whether a group has ever been created. */
+    public boolean isInUse() {
+        return nextId > 1;
+    }
+
+    /** Whether this is the same instance as another directory. Each change creates a new instance. */
+    @SuppressWarnings("ReferenceEquality") // returning false for equal directories is harmless
+    public boolean isSame(GroupDirectory other) {
+        return this == other;
+    }
+
+    public @Nullable GroupRecord group(String name) {
+        return groups.get(name);
+    }
+
+    /** Returns a group, unless it has been dropped; a later group of the same name has another id. */
+    public @Nullable GroupRecord group(String name, long id) {
+        GroupRecord group = groups.get(name);
+        return group != null && group.id() == id ? group : null;
+    }
+
+    /** Returns how many groups should have a replica on each node; nodes without any are missing. */
+    public Map<String, Integer> replicaCounts() {
+        Map<String, Integer> counts = new TreeMap<>();
+        groups.values().forEach(group -> group.nodes().forEach(node -> counts.merge(node, 1, Integer::sum)));
+        return counts;
+    }
+
+    /** Returns how many groups each node should lead; nodes without any are missing. */
+    public Map<String, Integer> preferredLeaderCounts() {
+        Map<String, Integer> counts = new TreeMap<>();
+        groups.values().forEach(group -> counts.merge(group.leader().preferred(), 1, Integer::sum));
+        return counts;
+    }
+
+    /** Returns the groups that have a replica on a node, or should have one. */
+    public List<GroupRecord> groupsOn(String node) {
+        return groups.values().stream()
+                .filter(group -> group.replicaOn(node) != null)
+                .toList();
+    }
+
+    /** Adds or replaces a group, and gives it a new replica on each node of its placement that has none. */
+    GroupDirectory with(GroupRecord group) {
+        long next = Math.max(nextId, group.id() + 1);
+        List<ReplicaRecord> replicas = new ArrayList<>(group.replicas());
+        for (String node : group.nodes()) {
+            if (group.replicaOn(node) == null) {
+                replicas.add(new ReplicaRecord(next++, node, ReplicaRecord.State.NEW, 0));
+            }
+        }
+        SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
+        changed.put(group.name(), group.withReplicas(replicas));
+        return new GroupDirectory(next, changed, drained, isRebalancing, cancellations);
+    }
+
+    GroupDirectory without(String name) {
+        SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
+        changed.remove(name);
+        return new GroupDirectory(nextId, changed, drained, isRebalancing, cancellations);
+    }
+
+    GroupDirectory withOperations(SortedSet<String> drainedNodes, boolean rebalances) {
+        return new GroupDirectory(nextId, groups, drainedNodes, rebalances, cancellations);
+    }
+
+    GroupDirectory cancelled() {
+        return new GroupDirectory(nextId, groups, new TreeSet<>(), false, cancellations + 1);
+    }
+}

@@ -1,0 +1,112 @@
+package dev.huck.raft.core.model.group;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Writes the {@link GroupDirectory} to snapshots, and reads it. */
+public final class GroupDirectoryCodec {
+    /** The tag byte that precedes the directory in a snapshot. Other sections of a snapshot have other tags. */
+    public static final byte FORMAT = 5;
+
+    private static final List<ReplicaRecord.State> STATES = List.of(ReplicaRecord.State.values());
+
+    private GroupDirectoryCodec() {}
+
+    /** Writes nothing for a directory that was never used, so that builds without groups can read the snapshot. */
+    public static void write(GroupDirectory directory, DataOutput out) throws IOException {
+        if (!directory.isInUse()) {
+            return;
+        }
+        out.writeByte(FORMAT);
+        out.writeLong(directory.nextId());
+        out.writeBoolean(directory.isRebalancing());
+        out.writeLong(directory.cancellations());
+        writeNames(directory.drained(), out);
+        out.writeInt(directory.groups().size());
+        for (GroupRecord group : directory.groups().values()) {
+            write(group, out);
+        }
+    }
+
+    private static void write(GroupRecord group, DataOutput out) throws IOException {
+        out.writeLong(group.id());
+        out.writeUTF(group.name());
+        out.writeUTF(group.kind());
+        out.writeLong(group.clusterId());
+        out.writeBoolean(group.isReady());
+        writeNames(group.nodes(), out);
+        out.writeBoolean(group.placement().isPinned());
+        out.writeLong(group.placement().version());
+        out.writeUTF(group.leader().node());
+        out.writeLong(group.leader().term());
+        out.writeUTF(group.leader().preferred());
+        out.writeInt(group.replicas().size());
+        for (ReplicaRecord replica : group.replicas()) {
+            out.writeLong(replica.number());
+            out.writeUTF(replica.node());
+            out.writeByte(STATES.indexOf(replica.state()));
+            out.writeLong(replica.storeId());
+        }
+    }
+
+    private static void writeNames(Collection<String> names, DataOutput out) throws IOException {
+        out.writeInt(names.size());
+        for (String name : names) {
+            out.writeUTF(name);
+        }
+    }
+
+    /** Reads a directory; the caller has already read the tag byte. */
+    public static GroupDirectory read(DataInput in) throws IOException {
+        long nextId = in.readLong();
+        boolean isRebalancing = in.readBoolean();
+        long cancellations = in.readLong();
+        SortedSet<String> drained = new TreeSet<>(readNames(in));
+        SortedMap<String, GroupRecord> groups = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            GroupRecord group = new GroupRecord(
+                    in.readLong(),
+                    in.readUTF(),
+                    in.readUTF(),
+                    in.readLong(),
+                    in.readBoolean(),
+                    new GroupRecord.Placement(readNames(in), in.readBoolean(), in.readLong()),
+                    new GroupRecord.Leadership(in.readUTF(), in.readLong(), in.readUTF()),
+                    readReplicas(in));
+            groups.put(group.name(), group);
+        }
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations);
+    }
+
+    private static List<ReplicaRecord> readReplicas(DataInput in) throws IOException {
+        List<ReplicaRecord> replicas = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            replicas.add(new ReplicaRecord(in.readLong(), in.readUTF(), readState(in), in.readLong()));
+        }
+        return replicas;
+    }
+
+    private static ReplicaRecord.State readState(DataInput in) throws IOException {
+        int code = in.readUnsignedByte();
+        if (code >= STATES.size()) {
+            throw new IOException("the snapshot has a replica in state " + code + ", which this build does not know");
+        }
+        return STATES.get(code);
+    }
+
+    private static List<String> readNames(DataInput in) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            names.add(in.readUTF());
+        }
+        return names;
+    }
+}

@@ -1,0 +1,117 @@
+package dev.huck.raft.core.model.group;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group in the {@link GroupDirectory}. Immutable.
+ *
+ * @param id never reused
+ * @param name the name by which clients select the group
+ * @param kind the name of the state machine's supplier
+ * @param clusterId the cluster id that the founding replica has claimed; 0 until then
+ * @param isReady whether all replicas have joined once, so that the group serves clients
+ * @param placement the nodes that should have a replica
+ * @param leader the last known leader
+ * @param replicas at most one for each node; the first one founds the group
+ */
+public record GroupRecord(
+        long id,
+        String name,
+        String kind,
+        long clusterId,
+        boolean isReady,
+        Placement placement,
+        Leadership leader,
+        List<ReplicaRecord> replicas) {
+    public GroupRecord {
+        replicas = List.copyOf(replicas);
+    }
+
+    /**
+     * Where a group should run.
+     *
+     * @param nodes the ids of the nodes
+     * @param isPinned whether an operator has chosen the nodes, so that rebalancing leaves them alone
+     * @param version rises with each change of the nodes; a decision that is based on an older version is ignored
+     */
+    public record Placement(List<String> nodes, boolean isPinned, long version) {
+        public Placement {
+            nodes = List.copyOf(nodes);
+        }
+    }
+
+    /**
+     * Which node leads a group, and which node should.
+     *
+     * @param node the id of the last known leader; empty for none
+     * @param term that leader's term
+     * @param preferred the id of the node that should lead
+     */
+    public record Leadership(String node, long term, String preferred) {}
+
+    /** Returns the ids of the nodes that should have a replica. */
+    public List<String> nodes() {
+        return placement.nodes();
+    }
+
+    public @Nullable ReplicaRecord replicaOn(String node) {
+        return replicas.stream()
+                .filter(each -> each.node().equals(node))
+                .findAny()
+                .orElse(null);
+    }
+
+    public @Nullable ReplicaRecord replica(long number) {
+        return replicas.stream()
+                .filter(each -> each.number() == number)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Whether the replica has to found the group. */
+    public boolean isFounder(ReplicaRecord replica) {
+        return clusterId == 0 && replicas.get(0).number() == replica.number();
+    }
+
+    /** Returns the ids of the nodes whose replicas vote and are not leaving. */
+    public List<String> voters() {
+        return replicas.stream()
+                .filter(each -> each.state() == ReplicaRecord.State.VOTER)
+                .map(ReplicaRecord::node)
+                .toList();
+    }
+
+    /** Whether every node of the placement has a voting replica. */
+    public boolean hasAllVoters() {
+        return voters().containsAll(nodes());
+    }
+
+    /** Whether no replica has to be added or removed. */
+    public boolean isSettled() {
+        return hasAllVoters() && replicas.size() == nodes().size();
+    }
+
+    GroupRecord with(Placement changed) {
+        return new GroupRecord(id, name, kind, clusterId, isReady, changed, leader, replicas);
+    }
+
+    GroupRecord with(Leadership changed) {
+        return new GroupRecord(id, name, kind, clusterId, isReady, placement, changed, replicas);
+    }
+
+    GroupRecord withClusterId(long claimed) {
+        return new GroupRecord(id, name, kind, claimed, isReady, placement, leader, replicas);
+    }
+
+    GroupRecord withReplicas(List<ReplicaRecord> changed) {
+        GroupRecord group = new GroupRecord(id, name, kind, clusterId, isReady, placement, leader, changed);
+        return new GroupRecord(id, name, kind, clusterId, isReady || group.hasAllVoters(), placement, leader, changed);
+    }
+
+    GroupRecord with(ReplicaRecord changed) {
+        return withReplicas(replicas.stream()
+                .map(each -> each.number() == changed.number() ? changed : each)
+                .toList());
+    }
+}

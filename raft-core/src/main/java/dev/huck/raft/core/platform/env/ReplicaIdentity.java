@@ -1,0 +1,20 @@
+package dev.huck.raft.core.platform.env;
+
+/**
+ * Identifies a node's replica of a group other than the default group.
+ *
+ * @param group the group's name
+ * @param groupId the group's id
+ * @param kind the kind of the group's state machine
+ * @param number the replica's number in the directory of groups
+ * @param isFounder whether the replica creates the group if its folder is empty; other replicas wait for an invitation
+ */
+public record ReplicaIdentity(String group, long groupId, String kind, long number, boolean isFounder) {
+    /** The folder in a node's directory that holds the folders of the replicas. */
+    public static final String PARENT_FOLDER = "groups";
+
+    /** Returns the name of the replica's folder. */
+    public String folder() {
+        return group + "." + number;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+
+/**
+ * The directory of groups that other threads see. It never reverts to an older version, although the state machine does
+ * while it is rebuilt. Thread-safe.
+ */
+public final class PublishedGroupDirectory {
+    private volatile GroupDirectory directory = GroupDirectory.EMPTY;
+    private volatile Configuration.Settings settings = Configuration.Settings.DEFAULT;
+    private volatile Runnable listener = () -> {};
+
+    /** State machine thread only. */
+    private long appliedIndex;
+
+    public GroupDirectory get() {
+        return directory;
+    }
+
+    /** Returns the settings that the cluster has agreed on, which new groups get too. */
+    public Configuration.Settings settings() {
+        return settings;
+    }
+
+    /** Sets the task that the state machine thread runs after each change. */
+    public void onChange(Runnable task) {
+        listener = task;
+    }
+
+    /** Publishes the directory of a state. State machine thread only. */
+    void applied(ReplicatedState state) {
+        if (state.index() < appliedIndex) {
+            return;
+        }
+        appliedIndex = state.index();
+        GroupDirectory applied = state.clients().groups().get();
+        if (!directory.isSame(applied)) {
+            settings = state.configuration().settings();
+            directory = applied;
+            listener.run();
+        }
+    }
+}

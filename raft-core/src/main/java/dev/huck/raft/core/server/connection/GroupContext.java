@@ -1,0 +1,56 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.core.server.acl.Authenticator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the server of one group to the other groups of its node. The defaults are those of a node with one group. */
+public interface GroupContext {
+    GroupContext NONE = new GroupContext() {};
+
+    /** Returns the name of the server's group. */
+    default String name() {
+        return Groups.DEFAULT;
+    }
+
+    /** Returns the default group's authenticator, whose users apply in all groups; null in the default group. */
+    default @Nullable Authenticator sharedAuthenticator() {
+        return null;
+    }
+
+    /**
+     * Returns the cluster's groups.
+     *
+     * @throws CommandException if this node can't have groups
+     */
+    default Groups groups() {
+        throw new CommandException("ERR this node has only one group");
+    }
+
+    /**
+     * Opens the session of a client, which may select other groups.
+     *
+     * @param handlers creates the handler for this server's group
+     */
+    default CommandSession openSession(
+            ClientConnection connection, Function<ClientConnection, ClientHandler> handlers) {
+        return handlers.apply(connection);
+    }
+
+    /** Whether the caller runs on a thread that the commands of other groups need. */
+    default boolean isOnGroupThread() {
+        return false;
+    }
+
+    /** Returns why an operator must not make a membership change; null if the change is allowed. */
+    default @Nullable String refusal(MembershipChange change) {
+        return null;
+    }
+
+    /** Called on the state machine thread when the ACL users have changed. */
+    default void onUsersChanged() {}
+}
