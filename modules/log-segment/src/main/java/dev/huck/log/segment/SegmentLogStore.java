@@ -32,6 +32,9 @@ final class SegmentLogStore extends AbstractLogStore {
     private @Nullable SegmentWriter writer;
     private volatile SegmentLogView log;
 
+    /** The bytes appended since the log was opened. A log gets a spare file only after half a segment. */
+    private long appendedBytes;
+
     private SegmentLogStore(LogDirectory lock, SegmentFilePool files, Durability durability) throws IOException {
         super(files.directory, lock);
         SegmentLogRecovery recovery = SegmentLogRecovery.recover(files.directory);
@@ -74,8 +77,9 @@ final class SegmentLogStore extends AbstractLogStore {
         mutate(() -> {
             LogPosition last = last();
             for (LogEntry entry : entries) {
-                writerFor(SegmentRecordHeader.bytes(entry.payload().length), last)
-                        .put(entry);
+                long bytes = SegmentRecordHeader.bytes(entry.payload().length);
+                writerFor(bytes, last).put(entry);
+                appendedBytes += bytes;
                 last = new LogPosition(entry.index(), entry.term());
             }
             SegmentWriter current = Objects.requireNonNull(writer);
@@ -84,7 +88,7 @@ final class SegmentLogStore extends AbstractLogStore {
             if (syncsEachWrite) {
                 mark.write(current.segment().number(), current.syncedOffset(), last);
             }
-            if (current.isGrowing()) {
+            if (current.isGrowing() && appendedBytes > files.segmentBytes / 2) {
                 files.prepareSpare();
             }
         });

@@ -14,6 +14,9 @@ final class SegmentWriter implements Closeable {
     /** The maximum number of bytes in one write call. */
     static final int MAX_WRITE_BYTES = 1 << 20;
 
+    /** How many bytes of a new file are first filled with zeros. A node may have hundreds of small logs. */
+    static final int FIRST_PREALLOCATION_BYTES = 64 << 10;
+
     private static final byte[] ZEROS = new byte[MAX_WRITE_BYTES];
     private static final byte[] PADDING = new byte[SegmentRecordHeader.ALIGNMENT];
 
@@ -21,11 +24,13 @@ final class SegmentWriter implements Closeable {
     private final SegmentDiskOperations disk;
     private final boolean syncsEachWrite;
 
-    /** How many bytes of a new file are filled with zeros at a time. */
+    /** The most bytes that are filled with zeros, or buffered, at a time. */
     private final int preallocationStep;
 
     private final RandomAccessFile file;
-    private final ByteBuffer buffer;
+    
+    /** Grows with the largest change, up to the preallocation step. */
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     /** The offset at which the written data ends. The file pointer is at this offset. */
     private long writtenOffset;
@@ -43,7 +48,6 @@ final class SegmentWriter implements Closeable {
         this.segment = segment;
         this.disk = files.disk;
         this.preallocationStep = Math.min(files.segmentBytes, ZEROS.length);
-        this.buffer = ByteBuffer.allocate(preallocationStep);
         this.syncsEachWrite = syncsEachWrite;
         this.file = new RandomAccessFile(segment.file().toFile(), syncsEachWrite ? "rwd" : "rw");
         if (file.length() > files.segmentBytes) {
@@ -63,7 +67,7 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Whether the segment has used more than half of its first preallocation step, so that a spare file is worth
+     * Whether the segment has used more than half of a preallocation step, so that a spare file may be worth
      * preparing.
      */
     boolean isGrowing() {
@@ -76,14 +80,16 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Fills more of the file with zeros if a record needs the space. Large records are written without preallocation.
+     * Fills more of the file with zeros if a record needs the space; a small file doubles. Large records are written
+     * without preallocation.
      */
     void ensureAllocated(long bytes) throws IOException {
-        if (!fitsAllocatedSpace(bytes) && bytes <= preallocationStep) {
+        while (!fitsAllocatedSpace(bytes) && bytes <= preallocationStep) {
             flush();
+            int length = (int) Math.min(preallocationStep, Math.max(FIRST_PREALLOCATION_BYTES, allocatedBytes));
             file.seek(allocatedBytes);
-            disk.write(segment.file(), file, ZEROS, preallocationStep, syncsEachWrite);
-            allocatedBytes += preallocationStep;
+            disk.write(segment.file(), file, ZEROS, length, syncsEachWrite);
+            allocatedBytes += length;
             file.seek(writtenOffset);
         }
     }
@@ -102,6 +108,11 @@ final class SegmentWriter implements Closeable {
     }
 
     private void put(byte[] bytes, int length) throws IOException {
+        if (buffer.remaining() < length && buffer.capacity() < preallocationStep) {
+            long wanted = 2L * ((long) buffer.position() + length);
+            buffer = ByteBuffer.allocate((int) Math.min(preallocationStep, wanted))
+                    .put(buffer.flip());
+        }
         for (int from = 0; from < length; ) {
             if (!buffer.hasRemaining()) {
                 write();

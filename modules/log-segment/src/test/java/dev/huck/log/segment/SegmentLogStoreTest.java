@@ -76,6 +76,26 @@ class SegmentLogStoreTest {
     }
 
     @Test
+    void filesGrowWithUseAndOnlyABusyLogGetsASpareFile() throws IOException {
+        Path spare = directory.resolve("spare");
+        try (LogStore store =
+                SegmentLogStore.open(directory, Durability.LOW, 4 << 20, SegmentDiskOperations.REAL, Runnable::run)) {
+            store.append(entries(1, 10));
+            assertEquals(SegmentWriter.FIRST_PREALLOCATION_BYTES, store.sizeInBytes());
+            store.append(entries(11, 1_000));
+            assertEquals(256 << 10, store.sizeInBytes());
+            store.append(entries(1_001, 10_000));
+            assertEquals(2 << 20, store.sizeInBytes());
+            assertFalse(Files.exists(spare));
+            store.append(entries(10_001, 20_000));
+            assertEquals(4 << 20, Files.size(spare));
+        }
+        try (LogStore store = open()) {
+            assertEquals(LongStream.rangeClosed(1, 20_000).boxed().toList(), read(store, 1));
+        }
+    }
+
+    @Test
     void staleRecordsInAReusedFileAreIgnored() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
