@@ -27,7 +27,7 @@ final class DiskStateLogAppender extends GrpcLogAppender {
     private final OnDemandSnapshots snapshots;
     private volatile boolean isAwaitingSnapshot;
 
-    /** Ratis's gRPC transport with this appender. Ratis creates an instance from the class's name. */
+    /** Ratis's gRPC transport with this appender for states on disk. Ratis creates an instance from the class's name. */
     static final class Rpc implements RpcType {
         @Override
         public String name() {
@@ -39,7 +39,9 @@ final class DiskStateLogAppender extends GrpcLogAppender {
             return new GrpcFactory(parameters) {
                 @Override
                 public LogAppender newLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
-                    return new DiskStateLogAppender(server, leader, follower);
+                    return ((RatisStateMachineAdapter) server.getStateMachine()).isOnDisk()
+                            ? new DiskStateLogAppender(server, leader, follower)
+                            : super.newLogAppender(server, leader, follower);
                 }
             };
         }
@@ -53,8 +55,12 @@ final class DiskStateLogAppender extends GrpcLogAppender {
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         FollowerInfo follower = getFollower();
-        // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks.
-        follower.setAttemptedToInstallSnapshot();
+        // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks. In other
+        // groups a join must begin with the latest snapshot, if any: see ReplicaMembershipChanger.
+        if (ReplicaIdentityFile.isDefaultGroup(getServer().getMemberId().getGroupId())
+                || getServer().getStateMachine().getLatestSnapshot() == null) {
+            follower.setAttemptedToInstallSnapshot();
+        }
         boolean needsSnapshot = shouldInstallSnapshot(true);
         boolean responds = follower.getLastRpcResponseTime().elapsedTimeMs()
                 < getServer().properties().maxRpcTimeoutMs();

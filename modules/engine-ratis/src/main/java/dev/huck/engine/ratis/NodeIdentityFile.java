@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code engine} in a node's directory. Its first line, which other engines read too, names the engine that
- * owns the directory. The other lines hold the node's identity and its cluster.
+ * owns the directory. The other lines hold the node's identity and its cluster. A fifth line marks a cluster with groups,
+ * and makes builds without groups refuse the directory.
  */
-final class NodeIdentityFile {
+final class NodeIdentityFile implements GroupIdentity {
     private static final String FILE = "engine";
+    private static final String GROUPS_LINE = "groups";
 
     /** How a node became a member of its cluster. */
     enum JoinMode {
@@ -35,6 +37,7 @@ final class NodeIdentityFile {
     private final RatisMemberId name;
     private volatile @Nullable UUID cluster;
     private volatile JoinMode origin;
+    private boolean hasGroups;
 
     private NodeIdentityFile(Path directory, RatisMemberId name, @Nullable UUID cluster, JoinMode origin) {
         this.directory = directory;
@@ -66,7 +69,8 @@ final class NodeIdentityFile {
             return create(directory, newIdentity);
         }
         List<String> lines = read(file);
-        if (lines.size() != 4
+        boolean hasGroups = lines.size() == 5 && lines.get(4).equals(GROUPS_LINE);
+        if ((lines.size() != 4 && !hasGroups)
                 || !lines.get(0).equals(RatisEngine.NAME)
                 || !lines.get(3).matches("created|joined|learner")) {
             throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
@@ -80,11 +84,13 @@ final class NodeIdentityFile {
         RatisUnsupportedFeatures.refuse(
                 !name.address().equals(newIdentity.address()),
                 "another address; start it at " + name.address() + ", or join with an empty directory");
-        return new NodeIdentityFile(
+        NodeIdentityFile identity = new NodeIdentityFile(
                 directory,
                 name,
                 UUID.fromString(lines.get(2)),
                 JoinMode.valueOf(lines.get(3).toUpperCase(Locale.ROOT)));
+        identity.hasGroups = hasGroups;
+        return identity;
     }
 
     private static NodeIdentityFile create(Path directory, RatisMemberId name) throws IOException {
@@ -116,19 +122,18 @@ final class NodeIdentityFile {
         return directory.resolve(RatisEngine.NAME);
     }
 
-    RatisMemberId name() {
+    @Override
+    public RatisMemberId name() {
         return name;
     }
 
-    /**
-     * @return the cluster's id; null if the node has neither created nor joined a cluster
-     */
-    @Nullable
-    UUID cluster() {
+    @Override
+    public @Nullable UUID cluster() {
         return cluster;
     }
 
-    JoinMode origin() {
+    @Override
+    public JoinMode origin() {
         return origin;
     }
 
@@ -137,20 +142,34 @@ final class NodeIdentityFile {
      *
      * @param id the cluster's id; null for no cluster, in which case the next start deletes all data
      */
-    void setCluster(@Nullable UUID id, JoinMode how) throws IOException {
+    synchronized void setCluster(@Nullable UUID id, JoinMode how) throws IOException {
         cluster = id;
         origin = how;
         write();
     }
 
+    /** Records that the cluster has groups. The record is durable on return. */
+    synchronized void markGroupsInUse() throws IOException {
+        if (!hasGroups) {
+            hasGroups = true;
+            write();
+        }
+    }
+
     private void write() throws IOException {
         LogDirectory.make(directory);
-        Path next = directory.resolve(FILE + ".tmp");
-        String text = RatisEngine.NAME + "\n" + name + "\n" + (cluster == null ? "-" : cluster) + "\n"
-                + origin.name().toLowerCase(Locale.ROOT) + "\n";
+        replace(
+                directory.resolve(FILE),
+                RatisEngine.NAME + "\n" + name + "\n" + (cluster == null ? "-" : cluster) + "\n"
+                        + origin.name().toLowerCase(Locale.ROOT) + "\n" + (hasGroups ? GROUPS_LINE + "\n" : ""));
+    }
+
+    /** Replaces a file atomically and durably. */
+    static void replace(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".tmp");
         Files.writeString(next, text, CREATE, TRUNCATE_EXISTING, SYNC);
         LogDirectory.flushDriveCache(next);
-        Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        LogDirectory.sync(directory);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        LogDirectory.sync(file.resolveSibling("."));
     }
 }

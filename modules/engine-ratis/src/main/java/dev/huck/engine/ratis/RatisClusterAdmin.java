@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 /** Implements Huck's cluster status and administration interface on top of Ratis. Thread-safe. */
 final class RatisClusterAdmin implements ClusterAdmin {
     private final ProcessResources host;
-    private final NodeIdentityFile folder;
+    private final GroupIdentity folder;
     private final SnapshotStore snapshots;
     private @Nullable RatisComponents parts;
     private volatile boolean stopping;
     private volatile boolean stopped;
     private volatile long catchUpIndex = Long.MAX_VALUE;
 
-    RatisClusterAdmin(ProcessResources host, NodeIdentityFile folder, SnapshotStore snapshots) {
+    RatisClusterAdmin(ProcessResources host, GroupIdentity folder, SnapshotStore snapshots) {
         this.host = host;
         this.folder = folder;
         this.snapshots = snapshots;
@@ -86,7 +87,8 @@ final class RatisClusterAdmin implements ClusterAdmin {
     private NodeStatus status(Division division, long applied, long snapshotIndex) {
         RatisMemberId self = folder.name();
         RatisAgreedConfiguration known = requireWired(parts).agreed();
-        List<Member> members = known.members(division.getRaftConf());
+        RaftConfiguration configuration = division.getRaftConf();
+        List<Member> members = known.members(configuration);
         Map<Long, OptionalLong> progress = progress(division, applied);
         long committed = division.getRaftLog().getLastCommittedIndex() + 1;
         return new NodeStatus(
@@ -104,7 +106,18 @@ final class RatisClusterAdmin implements ClusterAdmin {
                 members.stream()
                         .map(member -> member.describe(progress.getOrDefault(member.storeId(), OptionalLong.empty())))
                         .toList(),
-                known.configuration().describe(committed));
+                host.environment().replica() == null
+                        ? known.configuration().describe(committed)
+                        : describe(configuration, known.configuration(), committed));
+    }
+
+    /** Describes Ratis's own configuration, on whose commit it depends whether a replica may be deleted. */
+    private static ConfigurationInfo describe(RaftConfiguration members, Configuration agreed, long committed) {
+        long index = members.getLogEntryIndex() + 1;
+        boolean isJoint = !members.getPreviousPeers().isEmpty();
+        ConfigurationInfo versions = agreed.describe(committed);
+        return new ConfigurationInfo(
+                index, index > 0 && index <= committed, isJoint, false, versions.protocol(), versions.machine());
     }
 
     private long clusterId() {
@@ -205,7 +218,7 @@ final class RatisClusterAdmin implements ClusterAdmin {
         List<CompletableFuture<List<String>>> answers = wired.ratis().members().stream()
                 .filter(member -> !member.getId().equals(folder.name().peerId()))
                 .map(member -> wired.ratis()
-                        .askTransport(member, command)
+                        .ask(member, PeerRequestHandler.command(command))
                         .thenApply(answer -> List.of(answer))
                         .orTimeout(PEER_TRANSPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(failure -> List.of()))
@@ -230,22 +243,34 @@ final class RatisClusterAdmin implements ClusterAdmin {
         return NodeStatusReports.stats(status(), host, Map.of("engine", RatisEngine.NAME, "recovering", "no"));
     }
 
-    /**
-     * Lists the members' states from local knowledge, without asking them. Only the leader knows which members respond.
-     */
+    /** Asks the members only whether they respond, and takes their roles from this node's status. */
     @Override
     public CompletionStage<List<Map.Entry<String, String>>> peers() {
         NodeStatus status = status();
-        return CompletableFuture.completedFuture(status.members().stream()
-                .map(member -> Map.entry(
-                        member.address(),
-                        isUnresponsive(member.storeId())
-                                ? "Timeout"
-                                : member.address().equals(status.leader().orElse(""))
-                                        ? "Leader"
-                                        : member.voter() ? "Follower" : "Learner"))
-                .sorted(Map.Entry.comparingByKey())
-                .toList());
+        List<CompletableFuture<Map.Entry<String, String>>> states = status.members().stream()
+                .map(member -> responds(member)
+                        .thenApply(responds -> Map.entry(member.address(), responds ? role(member, status) : "Timeout")))
+                .toList();
+        return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> states.stream()
+                        .map(CompletableFuture::join)
+                        .sorted(Map.Entry.comparingByKey())
+                        .toList());
+    }
+
+    private CompletableFuture<Boolean> responds(MemberInfo member) {
+        if (member.storeId() == folder.name().store() || isUnresponsive(member.storeId())) {
+            return CompletableFuture.completedFuture(member.storeId() == folder.name().store());
+        }
+        RatisMemberId name = new RatisMemberId(member.storeId(), member.address(), member.id());
+        return requireWired(parts).ratis().responds(name.peer(!member.voter()));
+    }
+
+    private static String role(MemberInfo member, NodeStatus status) {
+        if (member.address().equals(status.leader().orElse(""))) {
+            return "Leader";
+        }
+        return member.voter() ? "Follower" : "Learner";
     }
 
     // ---- administration
@@ -256,6 +281,14 @@ final class RatisClusterAdmin implements ClusterAdmin {
     }
 
     @Override
+    public CompletionStage<Void> changeMembersOf(NodeStatus basis, MembershipChange.Builder change) {
+        ReplicaMembershipChanger changes = requireWired(parts).replicaChanges();
+        return changes == null
+                ? ClusterAdmin.super.changeMembersOf(basis, change)
+                : changes.change(basis, change.build());
+    }
+
+    @Override
     public CompletionStage<Void> transferLeadership(String idOrAddress) {
         return requireWired(parts).changes().transfer(idOrAddress);
     }
@@ -263,7 +296,7 @@ final class RatisClusterAdmin implements ClusterAdmin {
     @Override
     public CompletionStage<Long> snapshot() {
         // Otherwise the snapshot file might appear after the node has abandoned its cluster for another.
-        requireWired(parts).founder().markUsed();
+        Optional.ofNullable(requireWired(parts).founder()).ifPresent(ClusterInvitationHandler::markUsed);
         return requireWired(parts).snapshots().take();
     }
 

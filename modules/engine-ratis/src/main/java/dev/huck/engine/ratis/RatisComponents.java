@@ -2,16 +2,21 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.node.SnapshotScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The components that {@link RatisReplicator} and {@link RatisClusterAdmin} receive after their construction, because the state
  * machine is created from those two objects.
+ *
+ * @param founder null in a further group
+ * @param replicaChanges null in the default group
  */
 record RatisComponents(
         ReplicatedMachine machine,
-        RatisServer ratis,
+        RatisDivision ratis,
         RatisStateMachineAdapter applier,
         RatisMembershipChanger changes,
         SnapshotScheduler snapshots,
         RatisAgreedConfiguration agreed,
-        ClusterInvitationHandler founder) {}
+        @Nullable ClusterInvitationHandler founder,
+        @Nullable ReplicaMembershipChanger replicaChanges) {}

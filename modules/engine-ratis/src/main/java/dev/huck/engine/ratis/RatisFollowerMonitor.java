@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
@@ -16,18 +17,26 @@ import org.slf4j.LoggerFactory;
  */
 final class RatisFollowerMonitor {
     private static final long CHECK_INTERVAL_NANOS = 200_000_000L;
+    private static final long INFO_TIMEOUT_SECONDS = 10;
 
     private final EventThread thread;
-    private final RatisServer ratis;
+    private final RatisDivision ratis;
     private final Supplier<Client> clients;
     private final Runnable writeEmptyEntry;
+    private final Runnable onDivisionClosed;
     /** The members that have responded in this term, and whose clients may therefore have blocked commands. */
     private final Set<RatisMemberId> respondedInTerm = new HashSet<>();
 
     private long term;
     private boolean followerWasMissing;
 
-    RatisFollowerMonitor(EventThread thread, RatisServer ratis, Supplier<Client> clients, Runnable writeEmptyEntry) {
+    RatisFollowerMonitor(
+            EventThread thread,
+            RatisDivision ratis,
+            Supplier<Client> clients,
+            Runnable writeEmptyEntry,
+            Runnable onDivisionClosed) {
+        this.onDivisionClosed = onDivisionClosed;
         this.thread = thread;
         this.ratis = ratis;
         this.clients = clients;
@@ -45,6 +54,9 @@ final class RatisFollowerMonitor {
     }
 
     private void check() throws IOException {
+        if (ratis.hasLeftCluster()) {
+            onDivisionClosed.run();
+        }
         long before = term;
         term = ratis.term();
         List<RatisMemberId> members = ratis.members().stream()
@@ -82,6 +94,7 @@ final class RatisFollowerMonitor {
         try (Client client = clients.get()) {
             String info = client.send("INFO", "clients", "raft")
                     .toCompletableFuture()
+                    .orTimeout(INFO_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join()
                     .asString();
             return infoField(info, "raft_waiting_commands") > infoField(info, "blocked_clients");

@@ -45,13 +45,13 @@ final class RatisMembershipChanger {
 
     private final EventThread thread;
     private final Options options;
-    private final NodeIdentityFile folder;
-    private final RatisServer ratis;
+    private final GroupIdentity folder;
+    private final RatisDivision ratis;
     private volatile boolean closed;
     /** Whether the last attempt to join ended while a leader was sending this node its data. */
     private boolean isCatchingUp;
 
-    RatisMembershipChanger(EventThread thread, Options options, NodeIdentityFile folder, RatisServer ratis) {
+    RatisMembershipChanger(EventThread thread, Options options, GroupIdentity folder, RatisDivision ratis) {
         this.thread = thread;
         this.options = options;
         this.folder = folder;
@@ -115,12 +115,13 @@ final class RatisMembershipChanger {
     /**
      * Joins the cluster at the addresses given by {@code --join}, unless this node is already a member.
      *
+     * @param file records the cluster
      * @param failed receives the error if the node can't join
      */
-    void join(Consumer<Throwable> failed) {
+    void join(NodeIdentityFile file, Consumer<Throwable> failed) {
         thread.execute(() -> {
             try {
-                retryUntilJoinTimeout(() -> isMember() || requestJoin());
+                retryUntilJoinTimeout(() -> isMember() || requestJoin(file));
             } catch (HuckException refusal) {
                 failed.accept(new HuckException.StartFailed(String.valueOf(refusal.getMessage()), null));
             } catch (IOException | RuntimeException e) {
@@ -138,7 +139,7 @@ final class RatisMembershipChanger {
         return members.containsKey(folder.name()) && members.containsValue(false);
     }
 
-    private boolean requestJoin() throws IOException {
+    private boolean requestJoin(NodeIdentityFile file) throws IOException {
         if (ratis.hasLeftCluster()) {
             throw new HuckException.Stopped("ERR Ratis has ended the join, because the leader was silent for an"
                     + " election timeout: start this node again, with --learner or with longer election timeouts");
@@ -146,14 +147,14 @@ final class RatisMembershipChanger {
         IOException last = new IOException("no member has answered");
         for (String address : options.join().orElse("").split(",")) {
             try {
-                RaftGroup group = ratis.describe(address.strip()).getGroup();
+                RaftGroup group = ratis.server().describe(address.strip()).getGroup();
                 Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
                 if (!members.containsValue(false)) {
                     throw new IOException(address + " has not joined a cluster yet: give --join a member's address");
                 }
                 refuseDuplicateIdOrAddress(folder.name(), members.keySet());
                 if (folder.cluster() == null) {
-                    folder.setCluster(group.getGroupId().getUuid(), origin(options.learner()));
+                    file.setCluster(group.getGroupId().getUuid(), origin(options.learner()));
                     ratis.joinCluster(group.getGroupId().getUuid());
                 }
                 members.putIfAbsent(folder.name(), options.learner());
@@ -242,7 +243,7 @@ final class RatisMembershipChanger {
                 new ClusterInvitationHandler.Invitation(group.getGroupId().getUuid(), origin(learner));
         try {
             return retryUntilJoinTimeout(() -> {
-                GroupInfoReply remoteInfo = ratis.describe(address);
+                GroupInfoReply remoteInfo = ratis.server().describe(address);
                 RatisMemberId name =
                         RatisMemberId.of(remoteInfo.getRoleInfoProto().getSelf());
                 // Also check the members that this change removes: Ratis would count the responses from one address as
@@ -250,7 +251,7 @@ final class RatisMembershipChanger {
                 refuseDuplicateIdOrAddress(name, learnerFlags(group.getPeers()).keySet());
                 refuseDuplicateIdOrAddress(name, planned.keySet());
                 if (!remoteInfo.getGroup().getGroupId().equals(group.getGroupId())) {
-                    String refusal = ratis.invite(address, remoteInfo.getGroup().getGroupId(), invitation);
+                    String refusal = ratis.server().invite(address, remoteInfo.getGroup().getGroupId(), invitation);
                     if (refusal.isEmpty()) {
                         throw new IOException("it has not been started again");
                     }
@@ -269,13 +270,13 @@ final class RatisMembershipChanger {
         }
     }
 
-    private static Optional<RatisMemberId> find(String idOrAddress, Map<RatisMemberId, Boolean> members) {
+    static Optional<RatisMemberId> find(String idOrAddress, Map<RatisMemberId, Boolean> members) {
         return members.keySet().stream()
                 .filter(name -> name.id().equals(idOrAddress) || name.address().equals(idOrAddress))
                 .findAny();
     }
 
-    private static RatisMemberId requireMember(String idOrAddress, Map<RatisMemberId, Boolean> members) {
+    static RatisMemberId requireMember(String idOrAddress, Map<RatisMemberId, Boolean> members) {
         return find(idOrAddress, members).orElseThrow(() -> new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER));
     }
 
@@ -287,7 +288,7 @@ final class RatisMembershipChanger {
             RaftPeerId to = idOrAddress.isEmpty()
                     ? ratis.successor()
                     : requireMember(idOrAddress, voters).peerId();
-            try (RaftClient client = ratis.admin(group)) {
+            try (RaftClient client = ratis.server().admin(group)) {
                 return client.admin()
                         .transferLeadership(to, 3 * options.electionTimeoutMax().toMillis());
             }
@@ -305,7 +306,7 @@ final class RatisMembershipChanger {
     }
 
     /** Maps each member to whether it is a learner. */
-    private static Map<RatisMemberId, Boolean> learnerFlags(Collection<RaftPeer> peers) {
+    static Map<RatisMemberId, Boolean> learnerFlags(Collection<RaftPeer> peers) {
         Map<RatisMemberId, Boolean> members = new HashMap<>();
         peers.forEach(
                 peer -> members.put(RatisMemberId.of(peer.getId()), peer.getStartupRole() == RaftPeerRole.LISTENER));
@@ -319,21 +320,24 @@ final class RatisMembershipChanger {
                 .toList();
     }
 
+    static SetConfigurationRequest.Arguments compareAndSet(
+            Map<RatisMemberId, Boolean> before, Map<RatisMemberId, Boolean> after) {
+        return SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(peers(before, false))
+                .setListenersInCurrentConf(peers(before, true))
+                .setServersInNewConf(peers(after, false))
+                .setListenersInNewConf(peers(after, true))
+                .build();
+    }
+
     /**
      * Replaces the members by compare-and-set. The change fails if the members differ from those of the given group, so
      * earlier checks against that group remain valid.
      */
     private RaftClientReply setConfiguration(RaftGroup group, Map<RatisMemberId, Boolean> members) throws IOException {
-        Map<RatisMemberId, Boolean> before = learnerFlags(group.getPeers());
-        SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
-                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(peers(before, false))
-                .setListenersInCurrentConf(peers(before, true))
-                .setServersInNewConf(peers(members, false))
-                .setListenersInNewConf(peers(members, true))
-                .build();
-        try (RaftClient client = ratis.admin(group)) {
-            return client.admin().setConfiguration(change);
+        try (RaftClient client = ratis.server().admin(group)) {
+            return client.admin().setConfiguration(compareAndSet(learnerFlags(group.getPeers()), members));
         } catch (SetConfigurationException e) {
             if (String.valueOf(e.getMessage()).contains("changes a majority")) {
                 throw RatisUnsupportedFeatures.command(

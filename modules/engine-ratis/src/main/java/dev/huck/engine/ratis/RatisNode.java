@@ -1,5 +1,6 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
@@ -8,53 +9,67 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.node.AbstractNode;
 import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.server.connection.GroupContext;
-import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftGroup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running node that replicates with Ratis. Creates, starts and stops the node's components. */
+/**
+ * A running node that replicates with Ratis, or its replica of a further group. Creates, starts and stops the components.
+ */
 final class RatisNode extends AbstractNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long DRAIN_POLL_NANOS = 10_000_000L;
     private static final Duration CLIENT_MOVE_TIMEOUT = Duration.ofSeconds(2);
+    /** Longer than the host of the groups waits for a replica. */
+    private static final long GROUP_STOP_TIMEOUT_SECONDS = 20;
 
     private final Options options;
-    private final NodeIdentityFile folder;
+    private final GroupIdentity identity;
     private final ProcessResources host;
     private final ClientServingComponents clients;
     private final RatisReplicator replication;
     private final RatisClusterAdmin members;
     private final RatisMembershipChanger changes;
-    private final RatisServer ratis;
+    private final RatisDivision ratis;
     private final RatisStateMachineAdapter applier;
     private final ReplicatedMachine machine;
-    private final ClusterInvitationHandler founder;
+    /** Runs the blocking calls to Ratis. Those of a replica must not occupy a thread that other groups share. */
+    private final EventThread adminThread;
+    /** Null in a replica of a further group. */
+    private final @Nullable ClusterInvitationHandler founder;
+
+    private volatile @Nullable RatisGroupEngine groups;
     private final AtomicBoolean closing = new AtomicBoolean();
     /** Whether this node was the most recent leader. Used only by {@link #onLeaderElected}. */
     private boolean wasLeader;
+
+    /** What a replica of a further group gets from its node; {@code home} is the default group. */
+    private record Parent(ReplicaSetup setup, RatisDivision home) {}
 
     static RatisNode open(Options options, Supplier<? extends Machine> supplier) {
         RatisUnsupportedFeatures.refuse(options);
@@ -70,8 +85,12 @@ final class RatisNode extends AbstractNode {
         try {
             transport = environment.openTransport();
             machines = MachineSource.open(supplier, environment);
-            RatisNode node = new RatisNode(options.directory(), inside, environment, transport, machines);
-            node.start();
+            String address = advertisedAddress(inside, transport);
+            RatisStorageRecovery recovery = new RatisStorageRecovery(environment, inside, transport, machines);
+            NodeIdentityFile identity = recovery.openIdentity(options.directory(), address);
+            SnapshotStore snapshots = recovery.recoverNode(identity);
+            RatisNode node = new RatisNode(inside, environment, transport, machines, identity, snapshots, null);
+            node.startNode(identity, supplier);
             opened.complete(node);
             return node;
         } catch (IOException e) {
@@ -85,95 +104,159 @@ final class RatisNode extends AbstractNode {
         }
     }
 
+    /**
+     * Starts a replica of a further group.
+     *
+     * @param home the default group
+     * @return null if the replica has lost its log
+     */
+    static @Nullable RatisNode openReplica(ReplicaSetup setup, RatisMemberId name, RatisDivision home) {
+        NodeEnvironment environment = setup.environment();
+        Options options = setup.options();
+        GroupRecord unclaimedIn = setup.unclaimedIn();
+        MachineSource toClose = null;
+        try {
+            ReplicaIdentityFile identity = ReplicaIdentityFile.read(options.directory(), name);
+            boolean isNew = identity == null;
+            if (identity == null) {
+                if (unclaimedIn == null) {
+                    return null;
+                }
+                identity = ReplicaIdentityFile.create(name, unclaimedIn, environment.random());
+            }
+            Transport transport = environment.openTransport();
+            MachineSource machines = MachineSource.open(setup.machine(), environment);
+            toClose = machines;
+            SnapshotStore snapshots = new RatisStorageRecovery(environment, options, transport, machines)
+                    .recoverReplica(identity, isNew);
+            RatisNode node = new RatisNode(
+                    options, environment, transport, machines, identity, snapshots, new Parent(setup, home));
+            if (isNew && unclaimedIn != null) {
+                // A deposed leader may still count this node's earlier replica as a voter.
+                node.applier.startInTerm(unclaimedIn.leader().term());
+            }
+            node.startReplica(identity, isNew);
+            toClose = null;
+            return node;
+        } catch (IOException e) {
+            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+        } finally {
+            Optional.ofNullable(toClose).ifPresent(MachineSource::close);
+        }
+    }
+
     private RatisNode(
-            Path directory,
             Options options,
-            ProductionEnvironment environment,
+            NodeEnvironment environment,
             Transport transport,
-            MachineSource machines)
+            MachineSource machines,
+            GroupIdentity identity,
+            SnapshotStore snapshots,
+            @Nullable Parent parent)
             throws IOException {
-        DiskStateKeeper state = machines.disk();
-        if (state != null && !NodeIdentityFile.existsIn(directory)) {
-            state.requireNoState();
-        }
         this.options = options;
-        String address = advertisedAddress(options, transport);
-        long store = environment.random().nextLong() | 1;
-        this.folder = NodeIdentityFile.open(
-                directory, new RatisMemberId(store, address, options.id().orElse(address)));
-        UUID cluster = folder.cluster();
-        boolean isNew = cluster == null;
-        if (isNew) {
-            // Any existing data was left by an interrupted first start.
-            environment.disk().deleteFolder(RatisServer.LOG_FOLDER);
-            environment.disk().deleteFolder("snapshots");
-        }
-        SnapshotStore snapshots = SnapshotStore.open(environment.disk(), options.snapshotsKept());
-        RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        if (state != null) {
-            // A node that has accepted an invitation has deleted its log, but still has the state of its old cluster.
-            boolean isAboutToJoin = folder.origin() != NodeIdentityFile.JoinMode.CREATED
-                    && snapshots.newest() == null
-                    && Files.notExists(options.directory().resolve(RatisServer.LOG_FOLDER));
-            state.recover(snapshots, isNew || isAboutToJoin);
-        }
-        if (cluster != null) {
-            links.resumeImport(cluster);
-        }
-        if (isNew && options.restore().isPresent()) {
-            ClientServingComponents.restoreInput(environment, options, transport, machines)
-                    .restoreWith(file -> RatisBackupRestorer.restore(file, snapshots, machines));
-        }
-        if (isNew && options.join().isEmpty()) {
-            folder.setCluster(UUID.randomUUID(), NodeIdentityFile.JoinMode.CREATED);
-        }
-        this.host = ProcessResources.of(environment, options, transport);
-        this.clients = new ClientServingComponents(host, machines, snapshots, this::shutdown, GroupContext.NONE);
+        this.identity = identity;
+        RatisMemberId name = identity.name();
+        this.host = parent == null
+                ? ProcessResources.of(environment, options, transport)
+                : parent.setup().node().forReplica(environment, options, transport);
+        this.clients = new ClientServingComponents(
+                host,
+                machines,
+                snapshots,
+                this::shutdown,
+                parent == null ? groupHost() : parent.setup().group());
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
-        this.members = new RatisClusterAdmin(host, folder, snapshots);
-        clients.acceptClientsWhileLoading(
-                this, folder.name().id(), folder.name().store());
-        this.machine = clients.open(
-                replication, members, new NoOpStateDigestChannel(folder.name().store()));
+        this.members = new RatisClusterAdmin(host, identity, snapshots);
+        clients.acceptClientsWhileLoading(this, name.id(), name.store());
+        this.machine = clients.open(replication, members, new NoOpStateDigestChannel(name.store()));
+        RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
         OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine);
-        this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, transport);
+        PeerRequestHandler requests =
+                new PeerRequestHandler(transport, frame -> groupHost().received(frame, sender -> {}));
+        this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
-        this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier, state != null);
-        this.changes = new RatisMembershipChanger(environment.newThread("members"), options, folder, ratis);
+        Command afterBackup =
+                RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null);
+        RatisServer server = parent == null
+                ? new RatisServer(identity, options, transport.address(), applier)
+                : parent.home().server();
+        this.ratis = new RatisDivision(server, identity, options);
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         RatisAgreedConfiguration agreed = new RatisAgreedConfiguration(
-                options,
-                folder.name().store(),
-                machine.versions(),
-                newest == null ? Configuration.EMPTY : newest.configuration());
-        this.founder = new ClusterInvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
-        RatisComponents parts =
-                new RatisComponents(machine, ratis, applier, changes, onDemand.scheduler(), agreed, founder);
-        replication.wire(
-                parts, RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null));
+                options, name.store(), machine.versions(), newest == null ? Configuration.EMPTY : newest.configuration());
+        this.founder = identity instanceof NodeIdentityFile file
+                ? new ClusterInvitationHandler(options, (FileSystemDisk) environment.disk(), file, snapshots, this::fail)
+                : null;
+        this.adminThread = parent == null
+                ? environment.newThread("members")
+                : new TaskQueueThread("huck-members-" + parent.setup().group().name(), this::fail);
+        this.changes = new RatisMembershipChanger(adminThread, options, identity, ratis);
+        ReplicaMembershipChanger replicaChanges = parent == null
+                ? null
+                : new ReplicaMembershipChanger(
+                        adminThread::execute, ratis, applier, onDemand.scheduler(), parent.home()::members);
+        RatisComponents parts = new RatisComponents(
+                machine, ratis, applier, changes, onDemand.scheduler(), agreed, founder, replicaChanges);
+        replication.wire(parts, afterBackup);
         members.wire(parts);
     }
 
-    private void start() {
+    private void startNode(NodeIdentityFile file, Supplier<? extends Machine> supplier) throws IOException {
+        RatisGroupEngine engine = new RatisGroupEngine(host, file, ratis, groupHost());
+        groups = engine;
         try {
-            ratis.start();
-        } catch (RuntimeException e) {
-            closing.set(true);
-            closeMachine();
-            ratis.close();
-            changes.close();
-            host.stop();
+            attachGroups(engine, supplier);
+            ratis.server().start();
+        } catch (IOException | RuntimeException e) {
+            closeAfterFailedStart();
             throw e;
         }
+        startServing(host.environment().newThread("absences"), () -> {});
+        groupHost().start();
+        if (options.join().isPresent()) {
+            changes.join(file, this::fail);
+        }
+    }
+
+    private void startReplica(ReplicaIdentityFile file, boolean isNew) throws IOException {
+        try {
+            RaftGroup group = RaftGroup.valueOf(file.groupId(), file.initialMembers(false));
+            ratis.server().addReplica(group, applier, options.directory());
+            if (isNew) {
+                file.write(options.directory());
+            }
+        } catch (IOException | RuntimeException e) {
+            closeAfterFailedStart();
+            throw new HuckException.StartFailed(
+                    "ERR Ratis can't start in " + options.directory() + ". If that folder is damaged, move it away and"
+                            + " restart the node; the group's leader then replaces the replica. Cause: "
+                            + RatisServer.rootMessage(e),
+                    e);
+        }
+        // Ratis closes a division that misses its leader while it is no voter. The node starts a stopped replica again.
+        startServing(adminThread, () -> end(null));
+    }
+
+    /** @param onDivisionClosed called on the monitor's thread while Ratis has closed the division */
+    private void startServing(EventThread monitor, Runnable onDivisionClosed) {
         machine.start(ratis.lastIndex());
         clients.start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
-        EventThread stage = host.environment().newThread("absences");
-        stage.execute(
-                new RatisFollowerMonitor(stage, ratis, clients::client, replication::writeEmptyEntry)
+        monitor.execute(
+                new RatisFollowerMonitor(
+                        monitor, ratis, clients::client, replication::writeEmptyEntry, onDivisionClosed)
                         ::checkPeriodically);
-        if (options.join().isPresent()) {
-            changes.join(this::fail);
+    }
+
+    private void closeAfterFailedStart() throws IOException {
+        closing.set(true);
+        closeMachine();
+        changes.close();
+        try {
+            closeRatis();
+        } finally {
+            host.stop();
         }
     }
 
@@ -205,7 +288,7 @@ final class RatisNode extends AbstractNode {
         return members;
     }
 
-    /** Ignores a peer frame. Only a node of Huck's own engine that was given a wrong address sends such frames here. */
+    /** Ignores a peer frame, also one of the relay: the client port has no peer secret with this engine. */
     @Override
     public void received(byte[] frame) {
         LOG.debug("a node with another engine has sent something here");
@@ -218,7 +301,7 @@ final class RatisNode extends AbstractNode {
 
     @Override
     public String address() {
-        return folder.name().address();
+        return identity.name().address();
     }
 
     // ---- shutdown
@@ -249,21 +332,27 @@ final class RatisNode extends AbstractNode {
     private void stop(@Nullable HuckException problem) {
         members.markStopping();
         try {
+            CompletableFuture<Void> groupsStopped = new CompletableFuture<>();
             try {
+                stopGroups(problem == null, () -> groupsStopped.complete(null));
                 if (problem == null) {
+                    await(groupsStopped, GROUP_STOP_TIMEOUT_SECONDS);
                     handOverAndDrain();
                 }
             } finally {
                 replication.stop();
                 closeMachine();
             }
+            await(groupsStopped, GROUP_STOP_TIMEOUT_SECONDS);
             members.markStopped();
             changes.close();
-            if (ratis.memberCount() > 1) {
+            if (founder != null && ratis.memberCount() > 1) {
                 founder.markUsed();
             }
-            ratis.close();
-            founder.onRatisStopped();
+            closeRatis();
+            if (founder != null) {
+                founder.onRatisStopped();
+            }
         } catch (IOException | RuntimeException e) {
             LOG.warn("error while closing: {}", e.getMessage());
         }
@@ -272,13 +361,34 @@ final class RatisNode extends AbstractNode {
         options.listener().ifPresent(listener -> listener.ended(Optional.ofNullable(problem)));
     }
 
+    private static void await(CompletableFuture<Void> done, long seconds) {
+        done.orTimeout(seconds, TimeUnit.SECONDS).exceptionally(late -> null).join();
+    }
+
+    /** Closes the node's Ratis server, or removes a replica's division from it. */
+    private void closeRatis() throws IOException {
+        RatisGroupEngine engine = groups;
+        try {
+            ratis.closeConnections();
+            if (engine != null) {
+                engine.close();
+            }
+        } finally {
+            if (identity instanceof ReplicaIdentityFile replica) {
+                ratis.server().removeReplica(replica.groupId());
+            } else {
+                ratis.server().close();
+            }
+        }
+    }
+
     /** Closes the state machine, and with it a state on disk. The thread of a starting node runs no task yet. */
     private void closeMachine() {
         applier.stopDelivery();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         machine.close(() -> ended.complete(null));
         if (!clients.isStarting()) {
-            ended.orTimeout(10, TimeUnit.SECONDS).exceptionally(late -> null).join();
+            await(ended, 10);
         }
         machine.releaseResources();
     }

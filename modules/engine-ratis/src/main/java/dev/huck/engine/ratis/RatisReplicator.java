@@ -61,7 +61,8 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         this.environment = environment;
         this.options = options;
         this.failed = failed;
-        this.thread = environment.newThread("ratis");
+        // A proposal may wait for Ratis's log, so a replica takes its thread from the pool for logs.
+        this.thread = environment.newThread(environment.replica() == null ? "ratis" : "log");
         this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
     }
 
@@ -111,7 +112,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     /** Returns the leader's address if this node redirects clients there; otherwise null. */
     private @Nullable String redirectAddress() {
-        RatisServer server = requireWired(parts).ratis();
+        RatisDivision server = requireWired(parts).ratis();
         RaftPeerId leader = options.forward() ? null : server.leader();
         return leader == null || server.isLeader()
                 ? null
@@ -198,7 +199,10 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     @Override
     public ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed) {
-        requireWired(parts).founder().committed(entry);
+        ClusterInvitationHandler founder = requireWired(parts).founder();
+        if (founder != null) {
+            founder.committed(entry);
+        }
         ClientRequest[] requests = requireWired(proposals).committed(entry.term(), proposed);
         if (entry.term() != lastTerm) {
             lastTerm = entry.term();
@@ -227,7 +231,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     /** On the leader, writes a configuration entry if the members or settings differ from those in the log. */
     private void writeConfigurationIfChanged() {
-        RatisServer server = requireWired(parts).ratis();
+        RatisDivision server = requireWired(parts).ratis();
         RatisAgreedConfiguration agreed = requireWired(parts).agreed();
         RaftConfiguration members = server.queryDivision(Division::getRaftConf).orElse(null);
         if (members == null || !server.isLeaderReady()) {
@@ -261,9 +265,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     @Override
     public String invited(ClusterInvitationHandler.Invitation invitation) {
-        return requireWired(parts)
-                .founder()
-                .invited(invitation, isLeader(), requireWired(parts).ratis().memberCount());
+        RatisComponents wired = requireWired(parts);
+        ClusterInvitationHandler founder = wired.founder();
+        return founder == null
+                ? "ERR that node belongs to a cluster with groups, and keeps its data"
+                : founder.invited(invitation, isLeader(), wired.ratis().memberCount());
     }
 
     @Override

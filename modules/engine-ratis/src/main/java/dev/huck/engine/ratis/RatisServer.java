@@ -1,24 +1,15 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.ratis.client.ClientFactory;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientRpc;
@@ -27,32 +18,25 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeDuration;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
-/** The Ratis server in this process, and the clients that reach the Ratis servers of other nodes. Thread-safe. */
-final class RatisServer implements AutoCloseable {
+/** The node's Ratis server, which runs all groups, and the clients that administer other nodes. Thread-safe. */
+final class RatisServer {
     /** The folder of Ratis's own files. */
     static final String LOG_FOLDER = "log";
 
@@ -70,275 +54,125 @@ final class RatisServer implements AutoCloseable {
     }
 
     private final RaftPeerId self;
+    private final Options options;
     private final RaftProperties properties;
-    /**
-     * The members until the log holds a configuration. A learner must start as a learner: otherwise it starts an
-     * election when the leader is gone, and Ratis then shuts it down.
-     */
-    private final List<RaftPeer> initialMembers;
-
-    private final long unresponsiveAfterMillis;
     private final RaftServer server;
     private final ClientId client = ClientId.randomId();
-    private final RaftClientRpc peerRpc;
-    private final AtomicLong callIds = new AtomicLong(1L << 32);
-    private volatile @Nullable RaftGroupId group;
+    private final AtomicLong callIds = new AtomicLong();
+    /** The state machines of the groups other than the default group. */
+    private final Map<RaftGroupId, StateMachine> machines = new ConcurrentHashMap<>();
 
     /**
-     * Creates the server without starting it.
+     * Creates the server with the default group, without starting it.
      *
      * @param folder holds the node's identity and its cluster
-     * @param machine applies committed entries
-     * @param isOnDisk whether the state machine's state is on disk
+     * @param machine applies the default group's committed entries
      */
-    RatisServer(
-            NodeIdentityFile folder, Options options, String listen, Path data, StateMachine machine, boolean isOnDisk)
+    RatisServer(GroupIdentity folder, Options options, String listen, RatisStateMachineAdapter machine)
             throws IOException {
+        this.options = options;
         self = folder.name().peerId();
-        properties = RatisSettings.of(options, listen, data);
-        if (isOnDisk) {
+        properties = RatisSettings.of(options, listen, options.directory());
+        if (machine.isOnDisk()) {
             RatisSettings.configureStateOnDisk(options, properties);
         }
-        unresponsiveAfterMillis = options.electionTimeoutMax().toMillis();
-        boolean isNamed = folder.origin() != JoinMode.JOINED || options.learner();
-        initialMembers = isNamed ? List.of(folder.name().peer(folder.origin() != JoinMode.CREATED)) : List.of();
         UUID cluster = folder.cluster();
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setProperties(properties)
-                .setStateMachine(machine)
+                .setStateMachineRegistry(id -> ReplicaIdentityFile.isDefaultGroup(id)
+                        ? machine
+                        : Objects.requireNonNull(machines.get(id), "this node has no replica of that group"))
                 .setOption(RaftStorage.StartupOption.RECOVER);
         if (cluster != null) {
-            group = RaftGroupId.valueOf(cluster);
-            builder.setGroup(RaftGroup.valueOf(group, initialMembers));
+            builder.setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(cluster), folder.initialMembers(options.learner())));
         }
         server = builder.build();
-        peerRpc = ClientFactory.cast(new GrpcFactory(new Parameters()))
-                .newRaftClientRpc(client, RatisSettings.withShortRequestTimeout(properties, options));
     }
 
     void start() {
         try {
             server.start();
         } catch (IOException | RuntimeException e) {
-            Throwable cause = e;
-            while (cause.getCause() != null && cause.getCause().getMessage() != null) {
-                cause = cause.getCause();
-            }
             throw new HuckException.StartFailed(
                     "ERR Ratis can't start, at port " + GrpcConfigKeys.Server.port(properties) + ": "
-                            + cause.getMessage(),
+                            + rootMessage(e),
                     e);
         }
     }
 
-    /** Adds this node to the Ratis group of a cluster whose members it does not know yet. */
-    void joinCluster(UUID cluster) throws IOException {
-        RaftGroupId id = RaftGroupId.valueOf(cluster);
-        RaftClientReply reply = server.groupManagement(GroupManagementRequest.newAdd(
-                client, self, callIds.incrementAndGet(), RaftGroup.valueOf(id, initialMembers), false));
+    /** Returns the message of the innermost cause that has one. */
+    static String rootMessage(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null && cause.getCause().getMessage() != null) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause.getMessage());
+    }
+
+    RaftServer local() {
+        return server;
+    }
+
+    /** Opens connections to other nodes, with a short timeout for requests. */
+    RaftClientRpc newRpc(ClientId owner) {
+        return ClientFactory.cast(new GrpcFactory(new Parameters()))
+                .newRaftClientRpc(owner, RatisSettings.withShortRequestTimeout(properties, options));
+    }
+
+    // ---- this node's groups
+
+    /** Starts this node's division of a group, with its files in the default group's folder. */
+    synchronized void addGroup(RaftGroup group) throws IOException {
+        RaftClientReply reply = server.groupManagement(
+                GroupManagementRequest.newAdd(client, self, callIds.incrementAndGet(), group, false));
         if (!reply.isSuccess()) {
             throw new IOException("Ratis does not take part in the cluster", reply.getException());
         }
-        group = id;
     }
 
     /**
-     * Returns this node's Ratis division, its replica of the group; empty before the node has a cluster, and after
-     * Ratis has stopped.
-     */
-    Optional<Division> division() {
-        RaftGroupId id = group;
-        try {
-            // Ratis closes the division when this node is removed from the cluster.
-            return id == null
-                    ? Optional.empty()
-                    : Optional.of(server.getDivision(id))
-                            .filter(division -> division.getInfo().isAlive());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Whether Ratis has closed the division, as it does when a node that is no member misses its leader. */
-    boolean hasLeftCluster() {
-        return group != null && division().isEmpty();
-    }
-
-    /**
-     * Reads a value from this node's Ratis division; empty if there is no division or the read fails. Ratis checks its
-     * state for consistency without a lock, so it throws if the term ends or the log is closed during the read.
-     */
-    <T> Optional<T> queryDivision(Function<Division, T> question) {
-        try {
-            return division().map(question);
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            LoggerFactory.getLogger("dev.huck.raft").debug("Ratis has no answer at the moment", e);
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Returns the members. Avoids {@link Division#getGroup}, which throws while a learner is being promoted because it
-     * finds that member twice.
-     */
-    List<RaftPeer> members() {
-        return queryDivision(Division::getRaftConf).stream()
-                .flatMap(all ->
-                        Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER).map(all::getCurrentPeers))
-                .flatMap(Collection::stream)
-                .toList();
-    }
-
-    /** The number of members. A leader also counts the nodes that are joining. */
-    int memberCount() {
-        return Math.max(members().size(), followers().size() + 1);
-    }
-
-    /** Returns the current leader as far as this node knows; null if no leader is known. */
-    @Nullable
-    RaftPeerId leader() {
-        return division().map(division -> division.getInfo().getLeaderId()).orElse(null);
-    }
-
-    boolean isLeader() {
-        return division().map(division -> division.getInfo().isLeader()).orElse(false);
-    }
-
-    /** Whether this node is the leader and has applied all entries that earlier leaders committed. */
-    boolean isLeaderReady() {
-        return division().map(division -> division.getInfo().isLeaderReady()).orElse(false);
-    }
-
-    /** Returns the term in which this node leads; 0 if it does not lead. */
-    long leaderTerm() {
-        // Role and term can't be read together, and the node may lose and regain leadership between the two reads.
-        long term = term();
-        return isLeader() && term() == term ? term : 0;
-    }
-
-    long term() {
-        return division().map(division -> division.getInfo().getCurrentTerm()).orElse(0L);
-    }
-
-    /** Returns the nodes to which this leader replicates, and whether each has responded within an election timeout. */
-    Map<RatisMemberId, Boolean> followers() {
-        Map<RatisMemberId, Boolean> answers = new HashMap<>();
-        queryDivision(own -> own.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
-                .orElse(List.of())
-                .forEach(each -> answers.put(
-                        RatisMemberId.of(each.getId()), each.getLastRpcElapsedTimeMs() < unresponsiveAfterMillis));
-        return answers;
-    }
-
-    /**
-     * Returns another voter that responds and could take over leadership; null if there is none, or this node is not
-     * the leader.
-     */
-    @Nullable
-    RaftPeerId successor() {
-        Map<RatisMemberId, Boolean> answers = followers();
-        return members().stream()
-                .filter(member -> member.getStartupRole() == RaftPeerRole.FOLLOWER)
-                .map(RaftPeer::getId)
-                .filter(id -> answers.getOrDefault(RatisMemberId.of(id), false))
-                .findAny()
-                .orElse(null);
-    }
-
-    /**
-     * If this node is the leader, ends its term: transfers leadership to a responsive voter, or else causes an
-     * election.
-     */
-    void stepDown() throws IOException {
-        server.transferLeadership(new TransferLeadershipRequest(
-                client, self, group, callIds.incrementAndGet(), successor(), unresponsiveAfterMillis));
-    }
-
-    /**
-     * Proposes an entry to the leader. Even if the call fails, the entry may have reached the log.
+     * Starts this node's division of a group other than the default group. Ratis reads the name of its folder whenever it
+     * adds a group, so the property names the replica's folder for the duration of this call.
      *
-     * @param number the call id; retries with the same leader reuse it, so that the leader appends the entry only once
+     * @param data the replica's folder
      */
-    CompletableFuture<RaftClientReply> write(long number, RatisProposalEnvelope entry) {
-        Division division = division().orElse(null);
-        RaftPeerId leader = leader();
-        if (division == null || leader == null) {
-            return CompletableFuture.failedFuture(new IOException("no leader is known"));
-        }
-        RaftClientRequest request = request(division, leader, number, RaftClientRequest.writeRequestType())
-                .setMessage(Message.valueOf(entry.encode()))
-                .build();
-        if (leader.equals(self)) {
-            return submit(division, request);
-        }
-        peerRpc.addRaftPeers(division.getRaftConf().getAllPeers());
-        return peerRpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                peerRpc.handleException(leader, failure, true);
-            } else {
-                promptCommitNotice(division);
-            }
-        });
-    }
-
-    /**
-     * Commits a no-op entry, and returns its index in Huck's numbering. Every entry that was committed before this call
-     * has a lower index.
-     */
-    CompletableFuture<Long> commitNoOp() {
-        // An envelope of term 0 is valid in no term, and so belongs to no proposal.
-        return write(callIds.incrementAndGet(), new RatisProposalEnvelope(0, 0, 0, LogEntryCodec.noop(0)))
-                .thenCompose(reply -> reply.isSuccess()
-                        ? CompletableFuture.completedFuture(reply.getLogIndex() + 1)
-                        : CompletableFuture.failedFuture(new IOException("not committed", reply.getException())));
-    }
-
-    /**
-     * Sends a Ratis read, which makes the leader send its commit index now instead of with the next heartbeat. The
-     * reply is ignored: it does not prove that the leader still leads.
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
-    private void promptCommitNotice(Division division) {
-        submit(
-                division,
-                request(division, self, callIds.incrementAndGet(), RaftClientRequest.readRequestType())
-                        .setMessage(Message.valueOf("read"))
-                        .build());
-    }
-
-    private RaftClientRequest.Builder request(
-            Division division, RaftPeerId to, long call, RaftClientRequest.Type type) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(to)
-                .setGroupId(division.getMemberId().getGroupId())
-                .setCallId(call)
-                .setType(type);
-    }
-
-    /**
-     * Submits a request directly to the division, because a call through the server would make the caller wait for
-     * another thread.
-     */
-    private static CompletableFuture<RaftClientReply> submit(Division division, RaftClientRequest request) {
+    synchronized void addReplica(RaftGroup group, RatisStateMachineAdapter machine, Path data) throws IOException {
+        RatisSettings.configureReplica(options, properties, machine.isOnDisk());
+        RatisSettings.setFolder(properties, data);
+        machines.put(group.getGroupId(), machine);
         try {
-            return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
+            addGroup(group);
         } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
+            machines.remove(group.getGroupId());
+            machine.unlockStorage();
+            throw e;
+        } finally {
+            RatisSettings.setFolder(properties, options.directory());
         }
     }
 
-    /** Returns the index of the last log entry in Huck's numbering, which is one higher than Ratis's. */
-    long lastIndex() {
-        return queryDivision(division -> division.getRaftLog().getNextIndex()).orElse(0L);
+    /** Returns the number of running groups other than the default group. */
+    int replicaCount() {
+        return machines.size();
     }
 
-    /** Asks the Ratis server of the node at an address for its identity, its cluster and that cluster's members. */
+    /** Stops a division that {@link #addReplica} has started, if any, and keeps its files. */
+    void removeReplica(RaftGroupId group) throws IOException {
+        if (machines.remove(group) != null) {
+            server.groupManagement(
+                    GroupManagementRequest.newRemove(client, self, callIds.incrementAndGet(), group, false, false));
+        }
+    }
+
+    // ---- other nodes
+
+    /** Asks the Ratis server of the node at an address for its identity, its default group and that group's members. */
     GroupInfoReply describe(String address) throws IOException {
         try (RaftClient there = clientForAddress(RaftGroupId.randomId(), address)) {
             GroupManagementApi groups = there.getGroupManagementApi(ANY_PEER_ID);
             return groups.info(groups.list().getGroupIds().stream()
+                    .filter(ReplicaIdentityFile::isDefaultGroup)
                     .findAny()
                     .orElseThrow(() -> new IOException(address + " belongs to no cluster")));
         } catch (StatusRuntimeException e) {
@@ -356,29 +190,6 @@ final class RatisServer implements AutoCloseable {
             RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY_PEER_ID);
             return reply.getMessage().getContent().toStringUtf8();
         }
-    }
-
-    /** Sends a command to another member's transport, and returns the answer. */
-    CompletableFuture<String> askTransport(RaftPeer member, Command command) {
-        Division division = division().orElse(null);
-        if (division == null) {
-            return CompletableFuture.failedFuture(new IOException("this node belongs to no cluster"));
-        }
-        RaftClientRequest.Type staleRead = RaftClientRequest.staleReadRequestType(0);
-        RaftClientRequest request = request(division, member.getId(), callIds.incrementAndGet(), staleRead)
-                .setMessage(RatisTransportRequest.encode(command))
-                .build();
-        peerRpc.addRaftPeers(List.of(member));
-        return peerRpc.sendRequestAsyncUnordered(request)
-                .whenComplete((reply, failure) -> {
-                    if (failure != null) {
-                        peerRpc.handleException(member.getId(), failure, true);
-                    }
-                })
-                .thenCompose(reply -> reply.isSuccess()
-                        ? CompletableFuture.completedFuture(
-                                reply.getMessage().getContent().toStringUtf8())
-                        : CompletableFuture.failedFuture(new IOException("not answered", reply.getException())));
     }
 
     private RaftClient clientForAddress(RaftGroupId groupId, String address) {
@@ -401,13 +212,7 @@ final class RatisServer implements AutoCloseable {
                 .build();
     }
 
-    @Override
-    public void close() {
-        try {
-            peerRpc.close();
-            server.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    void close() throws IOException {
+        server.close();
     }
 }

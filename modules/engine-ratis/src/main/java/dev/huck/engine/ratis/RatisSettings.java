@@ -34,6 +34,7 @@ final class RatisSettings {
     private static final int CACHED_SEGMENTS = 3;
     private static final long MIN_SEGMENT_BYTES = 16 << 10;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
+    private static final long REPLICA_PREALLOCATED_BYTES = 256 << 10;
     /** G1 gives a larger array whole regions of a small heap. */
     static final int CHUNK_BYTES = 256 << 10;
     /** How many chunks of a snapshot may be unanswered. */
@@ -45,8 +46,8 @@ final class RatisSettings {
 
     static RaftProperties of(Options options, String listen, Path data) {
         RaftProperties properties = new RaftProperties();
-        RaftServerConfigKeys.setStorageDir(
-                properties, List.of(data.resolve(RatisServer.LOG_FOLDER).toFile()));
+        setFolder(properties, data);
+        RaftConfigKeys.Rpc.setType(properties, new DiskStateLogAppender.Rpc());
         HostPort at = HostPort.parse(listen).orElseThrow();
         GrpcConfigKeys.Server.setHost(properties, at.host());
         GrpcConfigKeys.Server.setPort(properties, RatisMemberId.ratisPort(at.port()));
@@ -71,12 +72,33 @@ final class RatisSettings {
         return properties;
     }
 
+    static void setFolder(RaftProperties properties, Path data) {
+        RaftServerConfigKeys.setStorageDir(
+                properties, List.of(data.resolve(RatisServer.LOG_FOLDER).toFile()));
+    }
+
     /**
-     * Adds what a state on disk needs: snapshots on demand, and buffers that fit into a small heap. Ratis caches and
-     * purges its log in whole segments.
+     * Changes the properties before a replica of a further group is added. Its log gets small segments, because Ratis caches
+     * whole segments. The limits on transfers are the server's, so a state on disk lowers them for all groups.
      */
+    static void configureReplica(Options options, RaftProperties properties, boolean isOnDisk) {
+        if (isOnDisk) {
+            configureStateOnDisk(options, properties);
+        }
+        long segment = Math.min(Runtime.getRuntime().maxMemory() / 512, options.snapshotEveryBytes());
+        segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(REPLICA_PREALLOCATED_BYTES));
+    }
+
+    /** Returns the size of the off-heap buffer that Ratis allocates for each group's log. */
+    static long writeBufferBytes(Options options) {
+        return options.maxCommandBytes() + ENTRY_OVERHEAD_BYTES + MEGABYTE;
+    }
+
+    /** Adds what a state on disk needs: buffers that fit into a small heap. Ratis caches and purges whole segments. */
     static void configureStateOnDisk(Options options, RaftProperties properties) {
-        RaftConfigKeys.Rpc.setType(properties, new DiskStateLogAppender.Rpc());
         long segment = Math.min(Runtime.getRuntime().maxMemory() / 64, options.snapshotEveryBytes());
         segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
@@ -124,7 +146,7 @@ final class RatisSettings {
     private static void configureSizes(Options options, RaftProperties properties) {
         SizeInBytes entry = SizeInBytes.valueOf(options.maxCommandBytes() + ENTRY_OVERHEAD_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entry.getSize() + MEGABYTE));
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(writeBufferBytes(options)));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(entry.getSize() + MEGABYTE));

@@ -2,10 +2,8 @@ package dev.huck.engine.ratis;
 
 import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -15,8 +13,11 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -28,6 +29,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -50,7 +52,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private final RatisSnapshotStorage snapshots;
     private final SnapshotStore files;
     private final LogListener events;
-    private final Transport transport;
+    private final PeerRequestHandler requests;
+    /** The members of all configurations that were committed after the snapshot from which this replica started. */
+    private final Set<RaftPeerId> pastMembers = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isOnDisk;
+    private volatile long minTerm;
+    private volatile @Nullable RaftStorage storage;
     private @Nullable ReplicatedMachine machine;
     private volatile @Nullable OnDemandSnapshots onDemandSnapshots;
     /** The last entry that was passed to the state machine. Guarded by the lock. */
@@ -97,8 +105,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
             SnapshotStore files,
             RatisSnapshotStorage snapshots,
             LogListener events,
-            Transport transport) {
-        this.transport = transport;
+            PeerRequestHandler requests) {
+        this.requests = requests;
         this.environment = environment;
         this.files = files;
         this.snapshots = snapshots;
@@ -108,10 +116,33 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Sets the state machine that receives committed entries. Called before Ratis starts. */
     synchronized void setMachine(ReplicatedMachine to, OnDemandSnapshots itsSnapshots) {
         machine = to;
+        isOnDisk = to.isOnDisk();
         onDemandSnapshots = itsSnapshots;
         SnapshotStore.SnapshotInfo newest = files.newest();
         lastDelivered = newest == null ? LogPosition.START : newest.position();
         applied = lastDelivered.index();
+    }
+
+    /** Makes this replica refuse the leaders of earlier terms. Called before Ratis starts. */
+    void startInTerm(long term) {
+        minTerm = term;
+    }
+
+    boolean isOnDisk() {
+        return isOnDisk;
+    }
+
+    /** Whether a configuration in the log after the oldest usable snapshot names the peer. */
+    boolean hasBeenMember(RaftPeerId peer) {
+        return pastMembers.contains(peer);
+    }
+
+    /** Unlocks Ratis's folder after a failed start, which Ratis does not. */
+    void unlockStorage() throws IOException {
+        RaftStorage opened = storage;
+        if (opened != null) {
+            opened.close();
+        }
     }
 
     OnDemandSnapshots onDemandSnapshots() {
@@ -126,6 +157,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        this.storage = storage;
+        if (minTerm > 0 && storage.getMetadataFile().getMetadata().getTerm() < minTerm) {
+            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(minTerm, null));
+        }
         snapshots.init(storage);
         RatisLogRecovery.alignWithState(storage, server.getProperties(), newestSnapshotIndex());
         SnapshotStore.SnapshotInfo newest = files.newest();
@@ -247,14 +282,14 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     /**
-     * Handles invitations and commands for the transport. They are sent as stale reads, the only requests that Ratis
+     * Handles invitations and the requests of {@link PeerRequestHandler}. They are sent as stale reads, the only requests that Ratis
      * delivers to a node without consulting its cluster.
      */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long index) {
-        Command command = RatisTransportRequest.decode(request);
-        if (command != null) {
-            return CompletableFuture.completedFuture(Message.valueOf(transport.answerPeer(command)));
+        Message answer = requests.answer(request);
+        if (answer != null) {
+            return CompletableFuture.completedFuture(answer);
         }
         String refusal = events.invited(
                 ClusterInvitationHandler.Invitation.parse(request.getContent().toStringUtf8()));
@@ -310,6 +345,9 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        Stream.of(members.getPeersList(), members.getOldPeersList(), members.getListenersList())
+                .flatMap(List::stream)
+                .forEach(peer -> pastMembers.add(RaftPeerId.valueOf(peer.getId())));
         events.onMembersChanged();
     }
 

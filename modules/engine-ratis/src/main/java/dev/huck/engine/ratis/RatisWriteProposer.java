@@ -37,7 +37,7 @@ final class RatisWriteProposer {
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;
-    private final RatisServer ratis;
+    private final RatisDivision ratis;
     private final ReplicatedMachine machine;
     private final long requestNanos;
     private final long runId;
@@ -77,7 +77,7 @@ final class RatisWriteProposer {
             NodeEnvironment environment,
             EventThread thread,
             Consumer<Runnable> eventLoop,
-            RatisServer ratis,
+            RatisDivision ratis,
             ReplicatedMachine machine,
             long requestNanos) {
         this.environment = environment;

@@ -21,7 +21,7 @@ final class ReadIndexBatcher {
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;
-    private final RatisServer ratis;
+    private final RatisDivision ratis;
     private final ReplicatedMachine machine;
     private final long requestNanos;
     private final long roundTimeoutNanos;
@@ -38,7 +38,7 @@ final class ReadIndexBatcher {
             NodeEnvironment environment,
             EventThread thread,
             Consumer<Runnable> eventLoop,
-            RatisServer ratis,
+            RatisDivision ratis,
             ReplicatedMachine machine,
             long requestNanos,
             long roundTimeoutNanos) {

@@ -3,6 +3,7 @@ package dev.huck.raft.core.group;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.Lane;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** What a consensus engine provides so that its node can run further groups. Thread-safe. */
 public interface GroupEngine {
@@ -15,11 +16,19 @@ public interface GroupEngine {
     /** Makes builds without groups refuse this node's directory. Idempotent; may block. */
     void markInUse();
 
+    /** Whether a replica that joins a group can start only after the group's founder has claimed a cluster id. */
+    default boolean joinsByClusterId() {
+        return false;
+    }
+
     /**
      * Starts a replica. May block.
      *
+     * @return null if the folder lacks the replica's log, and the engine can't give the replica a new store id. Never null if
+     *     {@link ReplicaSetup#unclaimedIn} is set
      * @throws HuckException if the replica can't start
      */
+    @Nullable
     RunningReplica open(ReplicaSetup setup);
 
     /** Sends a frame to {@link GroupHost#received} of another node. The frame may be lost, repeated or reordered. */

@@ -38,6 +38,7 @@ final class LocalReplica {
     private ReplicaFolders.@Nullable OpenedReplica opened;
     private @Nullable GroupLeaderAgent leader;
     private @Nullable ReplicaEndpoint endpoint;
+    private boolean hasLostLog;
     private boolean isServing;
     private boolean isStopping;
     private @Nullable String problem;
@@ -83,11 +84,25 @@ final class LocalReplica {
                 remove();
             }
         } else if (opened == null) {
-            if (problem == null || directory.now() - failedAt > REOPEN_NANOS) {
-                open(new ReplicaIdentity(group, record.id(), record.kind(), number, record.isFounder(replica)));
-            }
+            reconcileClosed(record, replica);
         } else if (replica.node().equals(self)) {
             follow(opened.replica(), record, replica);
+        }
+    }
+
+    private void reconcileClosed(GroupRecord record, ReplicaRecord replica) {
+        boolean isNew = replica.state() == ReplicaRecord.State.NEW;
+        boolean isFounder = record.isFounder(replica);
+        boolean awaitsFounder =
+                !isFounder && record.clusterId() == 0 && supervisor.engine().joinsByClusterId();
+        if (hasLostLog) {
+            boolean isMember =
+                    replica.state() == ReplicaRecord.State.CLAIMED || replica.state() == ReplicaRecord.State.VOTER;
+            if (isMember && claim.isIdle()) {
+                claim.start(directory.write(DirectoryCommands.lost(record, replica)));
+            }
+        } else if (!awaitsFounder && (problem == null || directory.now() - failedAt > REOPEN_NANOS)) {
+            open(new ReplicaIdentity(group, record.id(), record.kind(), number, isFounder), isNew ? record : null);
         }
     }
 
@@ -98,7 +113,11 @@ final class LocalReplica {
 
     private void follow(RunningReplica running, GroupRecord record, ReplicaRecord replica) {
         NodeStatus status = running.node().status();
-        boolean isClaimed = replica.storeId() == status.storeId();
+        // If the store id is the node's, only the cluster id shows that a founder's folder is not the one that it has claimed.
+        boolean isClaimed = replica.storeId() == status.storeId()
+                && (!supervisor.engine().joinsByClusterId()
+                        || status.clusterId() == 0
+                        || status.clusterId() == record.clusterId());
         Command report =
                 switch (replica.state()) {
                     case NEW ->
@@ -138,12 +157,15 @@ final class LocalReplica {
     }
 
     /** @param expected the replica according to the directory; null if the directory is not known yet */
-    void open(@Nullable ReplicaIdentity expected) {
+    void open(@Nullable ReplicaIdentity expected, @Nullable GroupRecord unclaimedIn) {
         isBusy = true;
         supervisor.onFolderThread(folders -> {
             try {
-                ReplicaFolders.OpenedReplica replica = folders.open(folder(), expected);
-                return () -> opened(replica);
+                ReplicaFolders.OpenedReplica replica = folders.open(folder(), expected, unclaimedIn);
+                return () -> {
+                    hasLostLog = replica == null && expected != null;
+                    opened(replica);
+                };
             } catch (HuckException.StorageFailed | IOException e) {
                 return () -> failNode(e);
             } catch (RuntimeException e) {

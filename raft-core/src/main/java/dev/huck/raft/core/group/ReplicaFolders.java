@@ -7,6 +7,7 @@ import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.group.env.ReplicaEnvironment;
 import dev.huck.raft.core.group.env.SharedThreadPools;
+import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.storage.ReplicaFile;
@@ -37,10 +38,12 @@ final class ReplicaFolders {
      * Starts the replica in a folder, which is created if it is missing.
      *
      * @param expected the replica according to the directory of groups; null if the directory is not known yet
-     * @return null if neither the folder nor {@code expected} tells which replica this is
+     * @param unclaimedIn see {@link ReplicaSetup#unclaimedIn}
+     * @return null if neither the folder nor {@code expected} tells which replica this is, or the replica has lost its log
      */
     @Nullable
-    OpenedReplica open(String name, @Nullable ReplicaIdentity expected) throws IOException {
+    OpenedReplica open(String name, @Nullable ReplicaIdentity expected, @Nullable GroupRecord unclaimedIn)
+            throws IOException {
         if (expected != null) {
             requireKind(expected);
         }
@@ -68,7 +71,11 @@ final class ReplicaFolders {
                             options(identity),
                             requireKind(identity),
                             node.resources(),
-                            new ReplicaContext(identity.group())));
+                            new ReplicaContext(identity.group()),
+                            unclaimedIn));
+            if (replica == null) {
+                return null;
+            }
             toClose = null;
             return new OpenedReplica(identity, replica, environment);
         } finally {

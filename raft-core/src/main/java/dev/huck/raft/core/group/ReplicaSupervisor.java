@@ -94,7 +94,7 @@ final class ReplicaSupervisor {
         for (String name : names) {
             Matcher folder = FOLDER.matcher(name);
             if (folder.matches()) {
-                add(folder.group(1), Long.parseLong(folder.group(2))).open(null);
+                add(folder.group(1), Long.parseLong(folder.group(2))).open(null, null);
             }
         }
         wake();
@@ -108,6 +108,10 @@ final class ReplicaSupervisor {
 
     void forget(LocalReplica deleted) {
         replicas.remove(deleted.number);
+    }
+
+    GroupEngine engine() {
+        return node.engine();
     }
 
     ReplicaRegistry registry() {

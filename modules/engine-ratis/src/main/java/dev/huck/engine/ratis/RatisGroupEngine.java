@@ -1,0 +1,127 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.Lane;
+import dev.huck.raft.core.group.GroupEngine;
+import dev.huck.raft.core.group.GroupHost;
+import dev.huck.raft.core.group.ReplicaSetup;
+import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
+import org.jspecify.annotations.Nullable;
+
+/** Runs each further group as a group of the node's Ratis server. Thread-safe. */
+final class RatisGroupEngine implements GroupEngine {
+    /** Each replica needs about a dozen threads. */
+    private static final int MAX_REPLICAS_PER_NODE = 32;
+
+    private final ProcessResources host;
+    private final NodeIdentityFile identity;
+    private final RatisDivision home;
+    private final GroupHost groups;
+    private @Nullable RatisFrameSender sender;
+    private boolean isClosed;
+
+    /** @param home the default group */
+    RatisGroupEngine(ProcessResources host, NodeIdentityFile identity, RatisDivision home, GroupHost groups) {
+        this.host = host;
+        this.identity = identity;
+        this.home = home;
+        this.groups = groups;
+    }
+
+    @Override
+    public int maxReplicasPerNode() {
+        return maxReplicas(host.options(), PlatformDependent.maxDirectMemory());
+    }
+
+    /** The buffers of the logs, with that of the default group, leave a quarter of the off-heap memory to the network. */
+    static int maxReplicas(Options options, long directMemoryBytes) {
+        long buffers = directMemoryBytes / 4 * 3 / RatisSettings.writeBufferBytes(options);
+        return (int) Math.max(0, Math.min(MAX_REPLICAS_PER_NODE, buffers - 1));
+    }
+
+    /** Asks the other nodes before the first group is created, because a cluster's protocol version never rises. */
+    @Override
+    public CompletionStage<Void> requireSupport() {
+        if (groups.directory().isInUse()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<CompletableFuture<List<String>>> answers =
+                home.members().stream().map(this::idUnlessSupported).toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> {
+                    List<String> older = answers.stream()
+                            .flatMap(each -> each.join().stream())
+                            .toList();
+                    if (answers.isEmpty()) {
+                        throw new HuckException.Busy("BUSY this node does not know the members at the moment; try again");
+                    }
+                    if (!older.isEmpty()) {
+                        throw new HuckException.Rejected("ERR the first group needs all nodes to be up, and to run a"
+                                + " version of Huck with groups: start or update " + String.join(", ", older));
+                    }
+                });
+    }
+
+    private CompletableFuture<List<String>> idUnlessSupported(RaftPeer member) {
+        RatisMemberId name = RatisMemberId.of(member.getId());
+        return name.equals(identity.name())
+                ? CompletableFuture.completedFuture(List.of())
+                : home.ask(member, PeerRequestHandler.supportsGroups())
+                        .handle((answer, failure) ->
+                                PeerRequestHandler.SUPPORTED.equals(answer) ? List.of() : List.of(name.id()));
+    }
+
+    @Override
+    public void markInUse() {
+        try {
+            identity.markGroupsInUse();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public boolean joinsByClusterId() {
+        return true;
+    }
+
+    @Override
+    public @Nullable RunningReplica open(ReplicaSetup setup) {
+        // The limit was checked on another node, which may have more memory. One more replica may run, because the limit
+        // does not count a replica that is moving away.
+        if (home.server().replicaCount() > maxReplicasPerNode()) {
+            throw new HuckException.StartFailed(
+                    "ERR this node has off-heap memory for " + maxReplicasPerNode()
+                            + " replicas: raise -XX:MaxDirectMemorySize, or move groups to other nodes",
+                    null);
+        }
+        RatisNode replica = RatisNode.openReplica(setup, identity.name(), home);
+        return replica == null ? null : replica.asReplica();
+    }
+
+    @Override
+    public synchronized void send(String address, Lane lane, byte[] frame) {
+        if (sender == null && !isClosed) {
+            sender = new RatisFrameSender(host.environment().newThread("frames"), home, groups::unreachable);
+        }
+        if (sender != null) {
+            sender.send(address, frame);
+        }
+    }
+
+    synchronized void close() throws IOException {
+        isClosed = true;
+        if (sender != null) {
+            sender.close();
+        }
+    }
+}

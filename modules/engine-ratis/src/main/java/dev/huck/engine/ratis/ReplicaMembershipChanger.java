@@ -1,0 +1,102 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.core.node.SnapshotScheduler;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeer;
+
+/**
+ * Makes the membership changes that the leader of a further group plans. A change is one attempt at this node's division, so
+ * it can't take effect later under another leader. Thread-safe; never blocks.
+ *
+ * <p>A node that gets a group again has the peer id of its earlier replica. If it replayed a configuration in which that
+ * replica voted, Ratis would let it vote without the entries that the earlier replica acknowledged. So the leader first takes a
+ * snapshot, with which Ratis begins every join.
+ *
+ * @param thread for the calls to Ratis, which wait for its lock
+ * @param nodes returns the members of the default group
+ */
+record ReplicaMembershipChanger(
+        Executor thread,
+        RatisDivision ratis,
+        RatisStateMachineAdapter applier,
+        SnapshotScheduler snapshots,
+        Supplier<List<RaftPeer>> nodes) {
+
+    /** Makes a change, unless the configuration differs from that of the given status. */
+    CompletionStage<Void> change(NodeStatus basis, MembershipChange change) {
+        Map<RatisMemberId, Boolean> before = new HashMap<>();
+        basis.members()
+                .forEach(each ->
+                        before.put(new RatisMemberId(each.storeId(), each.address(), each.id()), !each.voter()));
+        long index = basis.configuration().index();
+        return CompletableFuture.supplyAsync(() -> apply(change, before), thread)
+                .thenCompose(after -> snapshotIfAnyReturns(before, after, index)
+                        .thenComposeAsync(saved -> setConfiguration(before, after, index), thread))
+                .exceptionally(failure -> {
+                    throw failure.getCause() instanceof HuckException refusal
+                            ? refusal
+                            : new HuckException.OutcomeUnknown(
+                                    "UNKNOWN the change may have taken effect: " + RatisServer.rootMessage(failure));
+                });
+    }
+
+    private Map<RatisMemberId, Boolean> apply(MembershipChange change, Map<RatisMemberId, Boolean> before) {
+        Map<RatisMemberId, Boolean> after = new HashMap<>(before);
+        for (MembershipChange.Step step : change.steps()) {
+            Map<RatisMemberId, Boolean> candidates = step.kind() == MembershipChange.Kind.ADD_LEARNER
+                    ? RatisMembershipChanger.learnerFlags(nodes.get())
+                    : before;
+            RatisMemberId member = RatisMembershipChanger.requireMember(step.member(), candidates);
+            switch (step.kind()) {
+                case ADD_LEARNER -> after.putIfAbsent(member, true);
+                case PROMOTE -> after.put(member, false);
+                case REMOVE -> after.remove(member);
+                case ADD_VOTER, DEMOTE, MOVE -> throw RatisUnsupportedFeatures.command(step.kind() + " in a group");
+            }
+        }
+        return after;
+    }
+
+    private CompletionStage<Long> snapshotIfAnyReturns(
+            Map<RatisMemberId, Boolean> before, Map<RatisMemberId, Boolean> after, long index) {
+        if (after.keySet().stream().noneMatch(each -> !before.containsKey(each) && applier.hasBeenMember(each.peerId()))) {
+            return CompletableFuture.completedFuture(index);
+        }
+        return snapshots.take().thenApply(saved -> {
+            if (saved < index) {
+                throw new HuckException.Busy("BUSY the snapshot is older than the configuration");
+            }
+            return saved;
+        });
+    }
+
+    private CompletionStage<Void> setConfiguration(
+            Map<RatisMemberId, Boolean> before, Map<RatisMemberId, Boolean> after, long index) {
+        if (ratis.queryDivision(division -> division.getRaftConf().getLogEntryIndex() + 1)
+                        .orElse(-1L)
+                != index) {
+            throw new HuckException.Rejected("ERR the members have changed");
+        }
+        try {
+            return ratis.setConfiguration(RatisMembershipChanger.compareAndSet(before, after))
+                    .thenAccept(reply -> {
+                        if (!reply.isSuccess()) {
+                            throw new CompletionException(reply.getException());
+                        }
+                    });
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}
