@@ -71,7 +71,7 @@ public interface Groups {
      * {@link #cancel} is called.
      *
      * @param node the node
-     * @return completed when the node has no replica; see {@link #placement} for the progress
+     * @return completed when the node has no replica, and failed if only groups without a quorum are left; see {@link #placement} for the progress
      */
     CompletionStage<Void> drain(String node);
 

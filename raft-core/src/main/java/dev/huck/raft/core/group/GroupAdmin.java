@@ -47,33 +47,51 @@ final class GroupAdmin {
     }
 
     CompletionStage<Void> create(String name, String kind, int replicas) {
-        return create(name, kind, current -> directory
-                .onThread(directory.cluster().peers())
-                .thenApply(peers -> {
-                    List<String> responding = peers.stream()
-                            .filter(peer -> !UNAVAILABLE.contains(peer.getValue()))
-                            .map(Map.Entry::getKey)
-                            .toList();
-                    List<String> candidates = members().stream()
-                            .filter(member -> responding.contains(member.address())
-                                    && !current.drained().contains(member.id()))
-                            .map(MemberInfo::id)
-                            .toList();
-                    if (replicas < 1 || replicas > candidates.size()) {
-                        throw rejected("ERR a group can have 1 to " + candidates.size()
-                                + " replicas, one on each node that responds and is not drained");
-                    }
-                    return DirectoryCommands.create(
-                            name, kind, replicas, false, node.engine().maxReplicasPerNode(), candidates);
-                }));
+        return create(name, kind, current -> responding().thenApply(responding -> {
+            List<String> candidates = responding.stream()
+                    .filter(id -> !current.drained().contains(id))
+                    .toList();
+            if (replicas < 1 || replicas > candidates.size()) {
+                throw rejected("ERR a group can have 1 to " + candidates.size()
+                        + " replicas, one on each node that responds and is not drained");
+            }
+            return DirectoryCommands.create(
+                    name, kind, replicas, false, node.engine().maxReplicasPerNode(), candidates);
+        }));
     }
 
     CompletionStage<Void> create(String name, String kind, List<String> nodes) {
-        return create(
-                name,
-                kind,
-                current -> CompletableFuture.completedFuture(DirectoryCommands.create(
-                        name, kind, nodes.size(), true, node.engine().maxReplicasPerNode(), targets(nodes, current))));
+        return create(name, kind, current -> {
+            List<String> ids = targets(nodes, current);
+            return requireResponding(ids)
+                    .thenApply(checked -> DirectoryCommands.create(
+                            name, kind, ids.size(), true, node.engine().maxReplicasPerNode(), ids));
+        });
+    }
+
+    /** Returns the ids of the nodes that respond now. */
+    private CompletionStage<List<String>> responding() {
+        return directory.onThread(directory.cluster().peers()).thenApply(peers -> {
+            List<String> addresses = peers.stream()
+                    .filter(peer -> !UNAVAILABLE.contains(peer.getValue()))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            return members().stream()
+                    .filter(member -> addresses.contains(member.address()))
+                    .map(MemberInfo::id)
+                    .toList();
+        });
+    }
+
+    /** Refuses new replicas on a node that is down, because the change would wait until the node returns. */
+    private CompletionStage<Void> requireResponding(List<String> ids) {
+        return responding().thenAccept(responding -> {
+            for (String id : ids) {
+                if (!responding.contains(id)) {
+                    throw rejected("ERR node " + id + " does not respond: start it, or name another node");
+                }
+            }
+        });
     }
 
     private CompletionStage<Void> create(
@@ -105,8 +123,11 @@ final class GroupAdmin {
         return run(current -> {
             GroupRecord group = existing(current, name);
             List<String> ids = targets(nodes, current);
-            return directory
-                    .write(DirectoryCommands.place(group, node.engine().maxReplicasPerNode(), ids))
+            List<String> added =
+                    ids.stream().filter(id -> group.replicaOn(id) == null).toList();
+            return requireResponding(added)
+                    .thenCompose(checked -> directory.write(
+                            DirectoryCommands.place(group, node.engine().maxReplicasPerNode(), ids)))
                     .thenCompose(written -> await(later -> {
                         GroupRecord placed = require(later.group(name, group.id()), DirectoryUpdater.notFound(name));
                         if (!Set.copyOf(placed.nodes()).equals(Set.copyOf(ids))) {
@@ -149,15 +170,33 @@ final class GroupAdmin {
                             + " would be left: add a node, or give the group fewer with RAFT GROUP PLACE");
                 }
             }
+            int limit = node.engine().maxReplicasPerNode();
+            if (current.replicaCounts().values().stream().mapToLong(n -> n).sum() > others * limit) {
+                throw rejected("ERR the other nodes would have more than " + limit
+                        + " replicas each, which is the limit of this engine: drop a group, or add nodes");
+            }
             return directory
                     .write(DirectoryCommands.drain(id, true))
-                    .thenCompose(written -> await(later -> {
-                        if (!later.groupsOn(id).isEmpty() && !later.drained().contains(id)) {
-                            throw rejected("ERR draining was cancelled");
-                        }
-                        return later.groupsOn(id).isEmpty();
-                    }));
+                    .thenCompose(written -> responding())
+                    .thenCompose(responding -> await(later -> isDrained(later, id, responding)));
         });
+    }
+
+    /** Whether a node has no replica left. Throws if the remaining replicas can't be moved. */
+    private static boolean isDrained(GroupDirectory current, String id, List<String> responding) {
+        List<GroupRecord> left = current.groupsOn(id);
+        if (left.isEmpty()) {
+            return true;
+        }
+        if (!current.drained().contains(id)) {
+            throw rejected("ERR draining was cancelled");
+        }
+        if (left.stream().allMatch(group -> group.isReady() && !group.hasQuorum(responding))) {
+            throw rejected("ERR draining can't finish, because these groups have no quorum: "
+                    + left.stream().map(GroupRecord::name).collect(Collectors.joining(", "))
+                    + ". Start their nodes, or drop the groups");
+        }
+        return false;
     }
 
     CompletionStage<Void> cancel() {

@@ -16,14 +16,19 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.EventThread;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The threads and components for groups, which a node starts only when it needs them. Thread-safe. */
 final class GroupRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
     final EventThread thread;
     final SharedThreadPools pools;
     final ReplicaRegistry registry;
@@ -32,7 +37,7 @@ final class GroupRuntime {
     final Relay relay;
 
     private final GroupNode node;
-    private final Map<String, Machine> prototypes = new ConcurrentHashMap<>();
+    private final Map<String, Optional<Machine>> prototypes = new ConcurrentHashMap<>();
 
     /** The default group's status as of the last pass, which has the nodes' addresses. */
     private volatile NodeStatus cluster;
@@ -90,7 +95,19 @@ final class GroupRuntime {
         if (supplier == null || kind.equals(Groups.DEFAULT)) {
             return supplier == null ? null : node.home().context().machine();
         }
-        return prototypes.computeIfAbsent(kind, name -> supplier.get());
+        return prototypes
+                .computeIfAbsent(kind, name -> createPrototype(name, supplier))
+                .orElse(null);
+    }
+
+    /** A supplier that fails on this node must not stop the threads that route commands to other nodes. */
+    private static Optional<Machine> createPrototype(String kind, Supplier<? extends Machine> supplier) {
+        try {
+            return Optional.of(supplier.get());
+        } catch (RuntimeException | LinkageError e) {
+            LOG.warn("can't create a state machine of the kind '{}': {}", kind, e.toString());
+            return Optional.empty();
+        }
     }
 
     /** Passes a peer frame to its group. The frames of a group that is not here are dropped. */

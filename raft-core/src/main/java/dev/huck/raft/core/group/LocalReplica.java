@@ -168,7 +168,7 @@ final class LocalReplica {
                 };
             } catch (HuckException.StorageFailed | IOException e) {
                 return () -> failNode(e);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError e) {
                 return () -> failedToOpen(e);
             }
         });
@@ -188,10 +188,10 @@ final class LocalReplica {
     }
 
     /** One group's program must not stop the node, which a single command could otherwise do on every node. */
-    private void failedToOpen(RuntimeException cause) {
+    private void failedToOpen(Throwable cause) {
         isBusy = false;
         failedAt = directory.now();
-        String message = cause instanceof HuckException ? ApplicationErrors.message(cause) : cause.toString();
+        String message = cause instanceof HuckException known ? ApplicationErrors.message(known) : cause.toString();
         if (!message.equals(problem)) {
             LOG.error("can't start this node's replica of the group '{}'; retrying: {}", group, message);
             LOG.debug("cause:", cause);

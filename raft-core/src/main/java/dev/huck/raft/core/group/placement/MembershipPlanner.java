@@ -98,7 +98,10 @@ final class MembershipPlanner {
                 remove(member);
             }
         } else if (replica.state() == ReplicaRecord.State.LOST) {
-            steps.add(new ChangeDirectory(DirectoryCommands.retire(group, replica)));
+            // A folder that was put back is claimed again. If its replica leads, the group may have no other replica.
+            if (replica.storeId() != status.storeId()) {
+                steps.add(new ChangeDirectory(DirectoryCommands.retire(group, replica)));
+            }
         } else if (!group.nodes().contains(replica.node())) {
             planSurplus(replica, member);
         } else if (replica.state() != ReplicaRecord.State.NEW) {

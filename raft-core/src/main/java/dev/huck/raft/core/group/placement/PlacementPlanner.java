@@ -35,7 +35,7 @@ public final class PlacementPlanner {
                 return undo;
             }
             // A group without a quorum can't finish its move, and must not hold up the others.
-            isMoving |= !group.isSettled() && hasQuorum(group, available) && available.containsAll(missingNodes(group));
+            isMoving |= !group.isSettled() && group.hasQuorum(available) && available.containsAll(missingNodes(group));
         }
         Command move = isMoving ? null : moveReplica(directory, available);
         if (move != null) {
@@ -63,10 +63,6 @@ public final class PlacementPlanner {
         return without(group.nodes(), group.voters());
     }
 
-    private static boolean hasQuorum(GroupRecord group, List<String> available) {
-        return 2 * without(group.voters(), available).size() < group.voters().size();
-    }
-
     private static @Nullable Command undoMoveToUnavailableNode(GroupRecord group, List<String> available) {
         List<String> unavailable = without(missingNodes(group), available);
         List<String> surplus = without(group.voters(), group.nodes());
@@ -79,7 +75,7 @@ public final class PlacementPlanner {
                 .sorted(Comparator.comparing(node -> counts.getOrDefault(node, 0)))
                 .toList();
         List<GroupRecord> movable = directory.groups().values().stream()
-                .filter(group -> group.isReady() && hasQuorum(group, available))
+                .filter(group -> group.isReady() && group.hasQuorum(available))
                 .toList();
         for (String drained : directory.drained()) {
             for (GroupRecord group : movable) {

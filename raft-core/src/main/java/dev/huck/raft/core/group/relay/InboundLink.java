@@ -9,10 +9,10 @@ import dev.huck.raft.core.server.connection.ConnectionSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * relay's thread.
  */
 final class InboundLink {
+    /** How long the reply to a closed connection may still be confirmed. */
+    private static final long CONFIRMATION_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     final String address;
     final long token;
 
@@ -28,6 +31,10 @@ final class InboundLink {
     private final GroupEndpoint replicas;
     private final ReliableChannel channel;
     private final Map<Long, RemoteClient> clients = new TreeMap<>();
+    
+    /** The closed connections with unconfirmed replies: a client may leave a group before its socket has sent those. */
+    private final Map<Long, RemoteClient> unconfirmed = new TreeMap<>();
+
     private boolean hasEnded;
 
     /** @param replicas opens connections to this node's replicas */
@@ -74,7 +81,11 @@ final class InboundLink {
     private @Nullable RemoteClient deliver(RelayMessageType type, long number, RelayMessageReader in) {
         RemoteClient client = clients.get(number);
         if (client == null && type == RelayMessageType.DELIVERED) {
-            return null; // The socket may confirm a reply after its connection has moved on.
+            RemoteClient closed = unconfirmed.get(number);
+            if (closed != null) {
+                closed.delivered();
+            }
+            return null;
         }
         if (client == null) {
             throw new IllegalArgumentException(type + " for the connection " + number + ", which is not open");
@@ -100,6 +111,10 @@ final class InboundLink {
             case CLOSE -> {
                 clients.remove(number);
                 connection.close();
+                if (!client.deliveryChecks.isEmpty()) {
+                    client.closedAt = context.now();
+                    unconfirmed.put(number, client);
+                }
                 return null;
             }
             default -> throw new IllegalArgumentException(type + " is no message of a client's node");
@@ -109,6 +124,7 @@ final class InboundLink {
 
     void tick() {
         long now = context.now();
+        unconfirmed.values().removeIf(each -> each.deliveryChecks.isEmpty() || now - each.closedAt > CONFIRMATION_NANOS);
         if (channel.silentNanos(now) > context.timeoutNanos) {
             end();
         } else {
@@ -128,6 +144,7 @@ final class InboundLink {
         private final Queue<Runnable> deliveryChecks = new ConcurrentLinkedQueue<>();
         private final GroupConnection connection;
         private @Nullable ConnectionSettings settings;
+        private long closedAt;
 
         RemoteClient(long number, long groupId, ClientDescription client, long seenIndex) {
             this.number = number;
@@ -135,7 +152,10 @@ final class InboundLink {
         }
 
         ConnectionSettings settings() {
-            return Objects.requireNonNull(settings, "a command has arrived before the settings of its connection");
+            if (settings == null) {
+                throw new IllegalArgumentException("a command has arrived before the settings of its connection");
+            }
+            return settings;
         }
 
         void delivered() {

@@ -3,16 +3,19 @@ package dev.huck.raft.core.group.relay;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * One end of a channel that delivers payloads once and in order, over frames that may be lost, repeated or reordered. Not
- * thread-safe.
+ * One end of a channel that delivers messages once and in order, over frames that may be lost, repeated or reordered. A long
+ * message is split, because the transport limits the length of a frame: a payload of {@link #PAYLOAD_BYTES} is continued by
+ * the next payload. Not thread-safe.
  */
 final class ReliableChannel {
-    private static final int PAYLOAD_BYTES = 256 << 10;
+    static final int PAYLOAD_BYTES = 256 << 10;
     private static final long WINDOW_BYTES = 2 << 20;
     private static final int WINDOW_PAYLOADS = 1024;
     private static final int MAX_BACKOFF = 8;
@@ -29,6 +32,7 @@ final class ReliableChannel {
     private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>();
     private final NavigableMap<Long, ByteBuffer> unacknowledged = new TreeMap<>();
     private final NavigableMap<Long, ByteBuffer> early = new TreeMap<>();
+    private final List<ByteBuffer> incomplete = new ArrayList<>();
     private long unacknowledgedBytes;
     private long lastSent;
     private long lastDelivered;
@@ -67,10 +71,16 @@ final class ReliableChannel {
     }
 
     private ByteBuffer takePayload() {
+        ByteBuffer first = unsent.getFirst();
+        if (first.remaining() >= PAYLOAD_BYTES) {
+            ByteBuffer part = first.slice(first.position(), PAYLOAD_BYTES);
+            first.position(first.position() + PAYLOAD_BYTES);
+            return part;
+        }
         int count = 0;
         long bytes = 0;
         for (ByteBuffer next : unsent) {
-            if (count > 0 && bytes + next.remaining() > PAYLOAD_BYTES) {
+            if (count > 0 && bytes + next.remaining() >= PAYLOAD_BYTES) {
                 break;
             }
             count++;
@@ -96,7 +106,7 @@ final class ReliableChannel {
         send(0, ByteBuffer.allocate(0));
     }
 
-    /** Handles a frame of the other end, and passes on the payloads that are next in order. */
+    /** Handles a frame of the other end, and passes on the messages that are complete and next in order. */
     void received(RelayFrame frame, long now, Consumer<ByteBuffer> receiver) {
         heardAt = now;
         while (!unacknowledged.isEmpty() && unacknowledged.firstKey() <= frame.acknowledged()) {
@@ -110,8 +120,22 @@ final class ReliableChannel {
         for (ByteBuffer next = early.remove(lastDelivered + 1); next != null; next = early.remove(lastDelivered + 1)) {
             lastDelivered++;
             bytesSinceAcknowledgement += next.remaining();
-            receiver.accept(next);
+            incomplete.add(next);
+            if (next.remaining() < PAYLOAD_BYTES) {
+                receiver.accept(takeMessages());
+            }
         }
+    }
+
+    private ByteBuffer takeMessages() {
+        if (incomplete.size() == 1) {
+            return incomplete.remove(0);
+        }
+        ByteBuffer whole = ByteBuffer.allocate(
+                incomplete.stream().mapToInt(ByteBuffer::remaining).sum());
+        incomplete.forEach(whole::put);
+        incomplete.clear();
+        return whole.flip();
     }
 
     /** Repeats the payloads whose acknowledgement is overdue, and shows the other end that this end is alive. */

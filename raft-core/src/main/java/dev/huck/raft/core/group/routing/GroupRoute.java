@@ -290,7 +290,7 @@ final class GroupRoute {
         CommandSpec spec = specOf(request);
         Command command = request.command();
         if (spec == null) {
-            return command != null && LocalGroupConnection.changesSubscriptions(command);
+            return command != null && (prototype() == null || LocalGroupConnection.changesSubscriptions(command));
         }
         return spec.categories().contains("@transaction")
                 || (spec.keySpecs().isEmpty()

@@ -87,6 +87,12 @@ public record GroupRecord(
         return voters().containsAll(nodes());
     }
 
+    /** Whether a majority of the voters is among the given nodes. */
+    public boolean hasQuorum(List<String> available) {
+        List<String> voters = voters();
+        return 2 * voters.stream().filter(available::contains).count() > voters.size();
+    }
+
     /** Whether no replica has to be added or removed. */
     public boolean isSettled() {
         return hasAllVoters() && replicas.size() == nodes().size();

@@ -7,6 +7,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.OutputRecorder;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.machine.CommandPosition;
@@ -256,6 +257,11 @@ public final class ReplyQueue {
     public void flush() {
         publishedIndex = highestIndexShown;
         try {
+            if (!afterSending.isEmpty() && connection.replies() instanceof OutputRecorder recorder) {
+                // The checks travel with the replies, because the client may leave the group once it has those.
+                afterSending.forEach(task -> recorder.add(RecordedOutput.deliveryCheck(task)));
+                afterSending.clear();
+            }
             connection.flush();
             if (!afterSending.isEmpty()) {
                 afterSending.forEach(connection::whenSent);

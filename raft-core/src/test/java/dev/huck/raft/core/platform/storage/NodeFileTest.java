@@ -222,14 +222,33 @@ class NodeFileTest {
     void newerFormatIsRefusedWithItsNumberInTheError() throws IOException {
         write(disk, FIRST);
         byte[] content = disk.content("node");
-        ByteBuffer slot = ByteBuffer.wrap(content).putInt(8, 4);
+        ByteBuffer slot = ByteBuffer.wrap(content).putInt(8, 5);
         CRC32C checksum = new CRC32C();
         checksum.update(content, 0, NodeFileSlot.SIZE - 4);
         slot.putInt(NodeFileSlot.SIZE - 4, (int) checksum.getValue());
         disk.put("node", content);
         String message =
                 assertThrows(IOException.class, () -> NodeFile.open(disk)).getMessage();
-        assertEquals("the file node has format 4; this version of Huck reads 3", message);
+        assertEquals("the file node has format 5; this version of Huck reads 3 and 4", message);
+    }
+
+    @Test
+    void formatRisesWithTheFirstGroupAndStays() throws IOException {
+        write(disk, FIRST);
+        assertEquals(3, ByteBuffer.wrap(disk.content("node")).getInt(8));
+        try (NodeFile file = NodeFile.open(disk)) {
+            assertFalse(file.hasGroups());
+            file.markGroups();
+            file.write(FIRST);
+        }
+        write(disk, SECOND);
+        ByteBuffer slots = ByteBuffer.wrap(disk.content("node"));
+        assertEquals(4, slots.getInt(8));
+        assertEquals(4, slots.getInt(NodeFileSlot.SIZE + 8));
+        try (NodeFile file = NodeFile.open(disk)) {
+            assertTrue(file.hasGroups());
+            assertEquals(SECOND, file.record());
+        }
     }
 
     /** Any change of this layout makes the directories of older versions unreadable. */
