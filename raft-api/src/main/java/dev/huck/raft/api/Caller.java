@@ -63,6 +63,16 @@ public interface Caller {
     }
 
     /**
+     * The group to which the client has sent the command. A {@linkplain Applier#takeOver takeover} needs it, because its
+     * handler runs on the client's node, which may have no replica of the group.
+     *
+     * @return the group's name
+     */
+    default String group() {
+        return Groups.DEFAULT;
+    }
+
+    /**
      * The database that the client has chosen with {@code SELECT}. A write command must carry the database number in
      * its arguments; see {@link Applier#replace}.
      *
@@ -118,7 +128,10 @@ public interface Caller {
      * one that has this name as an argument and the flag {@code internal}, so that restricted users can't send it
      * directly, and call {@link WriteContext#permission} for each nested command.
      *
-     * @return the name, with one character for each of its bytes; null if the client has all permissions
+     * <p>Only the log of the group {@link Groups#DEFAULT} has the users. In any other group the name is therefore followed
+     * by a space and the user's rules, without passwords. Pass the whole text on, and show only its first word.
+     *
+     * @return the text, with one character for each of its bytes; null if the client has all permissions
      */
     default @Nullable String limitedUser() {
         return null;

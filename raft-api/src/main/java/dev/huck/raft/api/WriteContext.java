@@ -43,7 +43,7 @@ public interface WriteContext extends ReadContext {
      * Whether a user may run a command, according to the user's permissions at this position in the log. The answer
      * depends on the command's keys and categories, so changing those needs a new {@linkplain #version version}.
      *
-     * @param user the name from {@link Caller#limitedUser}; null for a user with all permissions
+     * @param user the text from {@link Caller#limitedUser}; null for a user with all permissions
      * @param command a command of the state machine, or a built-in command
      * @param isTried true if the command is about to run, so that a denial is recorded in {@code ACL LOG}; false to
      *     only query the permission

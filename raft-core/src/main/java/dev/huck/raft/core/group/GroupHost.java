@@ -160,6 +160,11 @@ public final class GroupHost implements GroupContext, GroupLocator {
     }
 
     @Override
+    public CompletionStage<Void> requireSupport() {
+        return node().engine().requireSupport();
+    }
+
+    @Override
     public RoutingSession openSession(ClientConnection connection, Function<ClientConnection, ClientHandler> handlers) {
         return new RoutingSession(connection, handlers, this);
     }

@@ -26,7 +26,7 @@ public final class ScriptAcl {
     private static final String DENIED = "ERR The user executing the script can't ";
 
     private CommandTable commands = CommandTable.EMPTY;
-    /** The name of the user whose script is running; null for an unrestricted user. */
+    /** The {@link Caller#limitedUser} whose script is running; null for an unrestricted user. */
     private @Nullable String name;
 
     /**
@@ -112,7 +112,7 @@ public final class ScriptAcl {
             return "No permissions to access a " + (permission == Permission.KEY_DENIED ? "key" : "channel");
         }
         CommandSpec spec = commands.spec(command);
-        return "User " + name + " has no permissions to run the '" + (spec == null ? command.name() : spec.name())
+        return "User " + String.valueOf(name).split(" ", 2)[0] + " has no permissions to run the '" + (spec == null ? command.name() : spec.name())
                 + "' command";
     }
 

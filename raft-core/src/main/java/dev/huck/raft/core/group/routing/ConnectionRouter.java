@@ -193,6 +193,7 @@ final class ConnectionRouter {
     }
 
     private void use(String group, long id) {
+        context.home().onGroupSelected(group);
         routes.forEach(GroupRoute::closeWhenIdle);
         routes.removeIf(GroupRoute::isIdle);
         selected = group.equals(Groups.DEFAULT) ? homeRoute : new GroupRoute(context, group, id);

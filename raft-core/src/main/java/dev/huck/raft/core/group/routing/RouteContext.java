@@ -32,7 +32,7 @@ record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription
      * of the group, so it works wherever the group's replicas are.
      */
     ReplyMerger.Item takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
-        RecordingApplier routing = new RecordingApplier(home.caller());
+        RecordingApplier routing = new RecordingApplier(home.callerIn(group));
         if (prototype != null) {
             prototype.command(routing, Objects.requireNonNull(request.command()));
         }

@@ -4,7 +4,7 @@ package dev.huck.raft.core.server.acl;
  * The reason why a user's ACL rules deny a command.
  *
  * @param reason the kind of permission that is missing
- * @param object the denied command, key or channel, with one character for each byte
+ * @param object the denied command, group, key or channel, with one character for each byte
  * @param argumentIndex the index of the denied argument, from 0; -1 if the command itself is denied
  */
 public record AclDenial(Reason reason, String object, int argumentIndex) {
@@ -15,6 +15,7 @@ public record AclDenial(Reason reason, String object, int argumentIndex) {
      */
     public enum Reason {
         COMMAND("run the '%s' command", "run the '%s' command"),
+        GROUP("access the '%s' group", "access the '%s' group"),
         KEY("access one of the keys used as arguments", "access the '%s' key"),
         CHANNEL("access one of the channels used as arguments", "access the '%s' channel"),
         /** A wrong password or an unknown user. */

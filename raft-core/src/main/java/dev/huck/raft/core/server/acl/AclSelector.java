@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  * @param keys the patterns of allowed keys; empty if all keys are allowed
  * @param allChannels whether any channel may be used
  * @param channels the patterns of allowed channels; empty if all channels are allowed
+ * @param groups the groups in which the selector applies
  */
 record AclSelector(
         AclCommandRules commands,
         boolean allKeys,
         List<AclKeyPattern> keys,
         boolean allChannels,
-        List<String> channels) {
-    static final AclSelector NOTHING = new AclSelector(AclCommandRules.NONE, false, List.of(), false, List.of());
-    static final AclSelector EVERYTHING = new AclSelector(AclCommandRules.ALL, true, List.of(), true, List.of());
+        List<String> channels,
+        AclGroupRule groups) {
+    static final AclSelector NOTHING = new AclSelector(AclCommandRules.NONE, false, List.of(), false, List.of(), AclGroupRule.ALL);
+    static final AclSelector EVERYTHING = new AclSelector(AclCommandRules.ALL, true, List.of(), true, List.of(), AclGroupRule.ALL);
 
     /** The flags of Redis's key specifications that mean that a command modifies the key. */
     private static final Set<String> WRITE_ACCESS_FLAGS = Set.of("insert", "update", "delete");
@@ -38,23 +40,31 @@ record AclSelector(
     }
 
     boolean allowsAll() {
-        return allKeys && allChannels && commands.allowsAll();
+        return allKeys && allChannels && commands.allowsAll() && groups.allowsAll();
+    }
+
+    /** Whether this selector may allow any command in a group. */
+    boolean allowsGroup(String group) {
+        return groups.allows(group) && !commands.equals(AclCommandRules.NONE);
     }
 
     /** Returns this selector with one ACL rule applied. */
     AclSelector with(String rule, KnownCommandNames known) throws AclRuleException {
+        if (AclGroupRule.isGroupRule(rule)) {
+            return new AclSelector(commands, allKeys, keys, allChannels, channels, AclGroupRule.parse(rule));
+        }
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*", "%rw~*", "%wr~*" -> {
-                return new AclSelector(commands, true, List.of(), allChannels, channels);
+                return new AclSelector(commands, true, List.of(), allChannels, channels, groups);
             }
             case "resetkeys" -> {
-                return new AclSelector(commands, false, List.of(), allChannels, channels);
+                return new AclSelector(commands, false, List.of(), allChannels, channels, groups);
             }
             case "allchannels", "&*" -> {
-                return new AclSelector(commands, allKeys, keys, true, List.of());
+                return new AclSelector(commands, allKeys, keys, true, List.of(), groups);
             }
             case "resetchannels" -> {
-                return new AclSelector(commands, allKeys, keys, false, List.of());
+                return new AclSelector(commands, allKeys, keys, false, List.of(), groups);
             }
             case "allcommands" -> {
                 return with(AclCommandRules.ALL);
@@ -74,7 +84,7 @@ record AclSelector(
     }
 
     private AclSelector with(AclCommandRules changed) {
-        return new AclSelector(changed, allKeys, keys, allChannels, channels);
+        return new AclSelector(changed, allKeys, keys, allChannels, channels, groups);
     }
 
     private AclSelector withKeys(String rule) throws AclRuleException {
@@ -99,7 +109,7 @@ record AclSelector(
      */
     private AclSelector withKeys(List<AclKeyPattern> changed) {
         boolean all = changed.stream().anyMatch(key -> key.toString().equals("~*"));
-        return new AclSelector(commands, all, all ? List.of() : changed, allChannels, channels);
+        return new AclSelector(commands, all, all ? List.of() : changed, allChannels, channels, groups);
     }
 
     private AclSelector withChannel(String rule) throws AclRuleException {
@@ -114,7 +124,7 @@ record AclSelector(
         if (!all.contains(rule.substring(1))) {
             all.add(rule.substring(1));
         }
-        return new AclSelector(commands, allKeys, keys, false, all);
+        return new AclSelector(commands, allKeys, keys, false, all, groups);
     }
 
     /**
@@ -122,14 +132,19 @@ record AclSelector(
      *
      * @param spec the command's specification; null if the state machine declares none. The command's keys are then
      *     unknown, so it needs access to all keys
+     * @param scope the groups that the command concerns
      * @return the denial; null if the command is allowed
      */
     @Nullable
-    AclDenial check(@Nullable CommandSpec spec, Command command) {
+    AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {
         boolean needsAll = spec == null ? !allKeys : spec.flags().contains("internal") && !allowsAll();
-        if (needsAll || !commands.isAllowed(spec, command)) {
+        if (needsAll || !commands.isAllowed(spec, command) || (scope.needsAllGroups() && !groups.allowsAll())) {
             return new AclDenial(
                     AclDenial.Reason.COMMAND, spec == null ? Latin1Strings.of(command.name()) : spec.name(), -1);
+        }
+        String group = scope.group();
+        if (group != null && !groups.allows(group)) {
+            return new AclDenial(AclDenial.Reason.GROUP, Latin1Strings.printable(group), -1);
         }
         if (spec == null) {
             return null;
@@ -222,6 +237,7 @@ record AclSelector(
         parts.add(keysText());
         parts.add(allChannels ? "" : "resetchannels");
         parts.add(channelsText());
+        parts.add(groups.toString());
         parts.add(commands.toString());
         parts.removeIf(String::isEmpty);
         return String.join(" ", parts);

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,12 +61,13 @@ public record AclUser(
      * Checks whether the user may run a command.
      *
      * @param spec the command's specification; null if the state machine declares none
+     * @param scope the groups that the command concerns
      * @return null if the command is allowed; otherwise the denial of the selector that passed the most checks
      */
-    public @Nullable AclDenial check(@Nullable CommandSpec spec, Command command) {
-        AclDenial farthest = root.check(spec, command);
+    public @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {
+        AclDenial farthest = root.check(spec, command, scope);
         for (int i = 0; farthest != null && i < selectors.size(); i++) {
-            AclDenial denial = selectors.get(i).check(spec, command);
+            AclDenial denial = selectors.get(i).check(spec, command, scope);
             if (denial == null || denial.isAfter(farthest)) {
                 farthest = denial;
             }
@@ -73,14 +75,42 @@ public record AclUser(
         return farthest;
     }
 
-    /** Whether the user may subscribe to a channel or to a channel pattern. */
-    boolean maySubscribe(byte[] channel, boolean isPattern) {
-        return root.allowsChannel(channel, isPattern)
-                || selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, isPattern));
+    /** Whether the user may subscribe to a channel or to a channel pattern of a group. */
+    boolean maySubscribe(String group, byte[] channel, boolean isPattern) {
+        return selectorsOf(group).anyMatch(selector -> selector.allowsChannel(channel, isPattern));
     }
 
-    boolean mayReadKey(byte[] key) {
-        return root.allowsReading(key) || selectors.stream().anyMatch(selector -> selector.allowsReading(key));
+    boolean mayReadKey(String group, byte[] key) {
+        return selectorsOf(group).anyMatch(selector -> selector.allowsReading(key));
+    }
+
+    /** Whether any of the user's selectors is limited to groups. */
+    public boolean hasGroupRules() {
+        return allSelectors().anyMatch(selector -> !selector.groups().allowsAll());
+    }
+
+    /** Whether the user's group rules leave the user any permission in a group. */
+    public boolean mayUseGroup(String group) {
+        return !hasGroupRules() || allSelectors().anyMatch(selector -> selector.allowsGroup(group));
+    }
+
+    /** Returns a user without flags and passwords, who has only the selectors that apply in a group. */
+    AclUser permissionsIn(String group) {
+        return new AclUser(
+                false,
+                false,
+                "",
+                List.of(),
+                root.groups().allows(group) ? root : AclSelector.NOTHING,
+                selectors.stream().filter(each -> each.groups().allows(group)).toList());
+    }
+
+    private Stream<AclSelector> selectorsOf(String group) {
+        return allSelectors().filter(selector -> selector.groups().allows(group));
+    }
+
+    private Stream<AclSelector> allSelectors() {
+        return Stream.concat(Stream.of(root), selectors.stream());
     }
 
     /** Returns the user's flags, as {@code ACL GETUSER} shows them. */
@@ -97,7 +127,8 @@ public record AclUser(
     }
 
     /**
-     * Returns the commands, keys and channels of each selector, root selector first, as {@code ACL GETUSER} shows them.
+     * Returns the commands, keys, channels and, if they are limited, the groups of each selector, root selector first,
+     * as {@code ACL GETUSER} shows them.
      */
     public List<List<String>> permissions() {
         List<List<String>> rights = new ArrayList<>();
@@ -107,10 +138,17 @@ public record AclUser(
     }
 
     private static List<String> permissions(AclSelector selector) {
-        return List.of(selector.commands().toString(), selector.keysText(), selector.channelsText());
+        String commands = selector.commands().toString();
+        return selector.groups().allowsAll()
+                ? List.of(commands, selector.keysText(), selector.channelsText())
+                : List.of(
+                        commands,
+                        selector.keysText(),
+                        selector.channelsText(),
+                        String.join(",", selector.groups().names()));
     }
 
-    /** Returns the ACL rules that recreate this user from a {@linkplain #NEW new} user, in Huck and in Redis. */
+    /** Returns the ACL rules that recreate this user from a {@linkplain #NEW new} user. */
     public List<String> rules() {
         List<String> rules = new ArrayList<>(flags());
         passwords.forEach(hash -> rules.add("#" + hash));

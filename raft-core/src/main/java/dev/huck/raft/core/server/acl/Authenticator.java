@@ -34,7 +34,7 @@ public final class Authenticator {
     private final LongSupplier clock;
     private final LongSupplier wall;
     private final long started;
-    private final AclLog log = new AclLog();
+    private final AclLog log;
     private final LoginThrottle throttle = new LoginThrottle();
     private volatile boolean isCaughtUp;
 
@@ -46,6 +46,17 @@ public final class Authenticator {
      */
     public Authenticator(
             Optional<String> password, Supplier<AclUserTable> users, LongSupplier clock, LongSupplier wall) {
+        this(password, users, clock, wall, new AclLog());
+    }
+
+    /** Creates an authenticator that records denials in the given log, which the groups of a node share. */
+    public Authenticator(
+            Optional<String> password,
+            Supplier<AclUserTable> users,
+            LongSupplier clock,
+            LongSupplier wall,
+            AclLog log) {
+        this.log = log;
         this.startupPasswordHashes = password.map(Authenticator::acceptedHashes).orElse(List.of());
         this.startupDefaultUser = startupPasswordHashes.isEmpty()
                 ? AclUser.UNRESTRICTED

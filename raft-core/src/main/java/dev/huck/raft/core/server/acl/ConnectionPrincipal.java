@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.acl;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class ConnectionPrincipal {
                     + " user. Are you sure your configuration is correct?";
 
     private final Authenticator authenticator;
+    private final String group;
     private final String remote;
     private final Supplier<String> description;
     private final String host;
@@ -25,6 +27,9 @@ public final class ConnectionPrincipal {
     private volatile String name = AclUser.DEFAULT;
     /** Whether the client logged in with the node's startup password. May be read on any thread. */
     private volatile boolean usedStartupPassword;
+
+    /** The user as of the login or the last call of {@link #hasLostGroup}. May be used on any thread. */
+    private volatile @Nullable AclUser lastCheckedUser;
 
     private boolean hasLoggedIn;
     private long delay;
@@ -39,16 +44,20 @@ public final class ConnectionPrincipal {
     /**
      * Creates the principal of a new connection, which starts as the user {@code default}.
      *
+     * @param group the group whose commands are checked
      * @param remote the client's host:port
      * @param description supplies the description of the client for {@code ACL LOG}
      */
-    public ConnectionPrincipal(Authenticator authenticator, String remote, Supplier<String> description) {
+    public ConnectionPrincipal(
+            Authenticator authenticator, String group, String remote, Supplier<String> description) {
         this.authenticator = authenticator;
+        this.group = group;
         this.remote = remote;
         this.description = description;
         this.host = remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
         this.cachedTable = authenticator.table();
         resolveUser();
+        lastCheckedUser = user;
         latchPasswordlessLogin();
     }
 
@@ -62,7 +71,12 @@ public final class ConnectionPrincipal {
 
     /** Returns a copy with the same user and permissions, for another thread that acts for this connection. */
     public ConnectionPrincipal copy() {
-        ConnectionPrincipal copy = new ConnectionPrincipal(authenticator, remote, description);
+        return copyFor(group);
+    }
+
+    /** Like {@link #copy}, for the commands of the given group. */
+    public ConnectionPrincipal copyFor(String otherGroup) {
+        ConnectionPrincipal copy = new ConnectionPrincipal(authenticator, otherGroup, remote, description);
         copy.switchUser(name, usedStartupPassword, hasLoggedIn);
         return copy;
     }
@@ -118,7 +132,21 @@ public final class ConnectionPrincipal {
 
     /** Whether the connection's user is not restricted by key patterns. */
     public boolean mayUseAllKeys() {
-        return hasAllPermissions() || (user != null && user.root().allKeys());
+        return hasAllPermissions() || (user != null && user.root().allKeys() && user.root().groups().allows(group));
+    }
+
+    /** Returns the connection's user if group rules restrict that user; otherwise null. */
+    public @Nullable AclUser userWithGroupRules() {
+        return hasAllPermissions() || user == null || !user.hasGroupRules() ? null : user;
+    }
+
+    /**
+     * Returns the user for a log entry. Only the log of the default group has the users, so for another group the name is
+     * followed by the rules that apply there, as in a line of {@link AclUserTable#of}.
+     */
+    public String describeForLog() {
+        update();
+        return user == null || group.equals(Groups.DEFAULT) ? name : name + " " + user.permissionsIn(group);
     }
 
     /**
@@ -170,23 +198,26 @@ public final class ConnectionPrincipal {
         hasLoggedIn = in;
         cachedTable = authenticator.table();
         resolveUser();
+        lastCheckedUser = user;
     }
 
     /**
      * Checks whether the client may run a command, and records a denial in {@code ACL LOG}.
      *
      * @param spec the command's specification; null if the state machine declares none
+     * @param scope the groups that the command concerns
      * @param inTransaction tells whether the command is part of a transaction; called only on a denial
      * @return the error; null if the command is allowed
      */
-    public @Nullable String refusal(@Nullable CommandSpec spec, Command command, BooleanSupplier inTransaction) {
+    public @Nullable String refusal(
+            @Nullable CommandSpec spec, Command command, AclScope scope, BooleanSupplier inTransaction) {
         if (spec != null && spec.flags().contains("no_auth")) {
             return null;
         }
         if (!isAuthenticated()) {
             return NOAUTH_ERROR;
         }
-        AclDenial denial = check(spec, command);
+        AclDenial denial = check(spec, command, scope);
         if (denial == null) {
             return null;
         }
@@ -194,9 +225,9 @@ public final class ConnectionPrincipal {
         return denial.error();
     }
 
-    private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command) {
+    private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {
         AclUser present = user;
-        return hasAllPermissions || present == null ? null : present.check(spec, command);
+        return hasAllPermissions || present == null ? null : present.check(spec, command, scope);
     }
 
     /** Whether the connection's user has been deleted. Thread-safe. */
@@ -204,15 +235,27 @@ public final class ConnectionPrincipal {
         return !usedStartupPassword && authenticator.user(name) == null;
     }
 
+    /** Whether the user has lost all permissions in a group since the login or the last call. Thread-safe. */
+    public boolean hasLostGroup(String selected) {
+        AclUser before = lastCheckedUser;
+        AclUser present = authenticator.user(name);
+        lastCheckedUser = present;
+        return !usedStartupPassword
+                && before != null
+                && present != null
+                && before.mayUseGroup(selected)
+                && !present.mayUseGroup(selected);
+    }
+
     /** Whether the client may stay subscribed to a channel or a channel pattern. Thread-safe. */
     public boolean maySubscribe(byte[] channel, boolean isPattern) {
         AclUser present = authenticator.user(name);
-        return usedStartupPassword || (present != null && present.maySubscribe(channel, isPattern));
+        return usedStartupPassword || (present != null && present.maySubscribe(group, channel, isPattern));
     }
 
     /** Whether the user is currently permitted to read a key. Thread-safe. */
     public boolean mayReadKey(byte[] key) {
         AclUser present = authenticator.user(name);
-        return usedStartupPassword || (present != null && present.mayReadKey(key));
+        return usedStartupPassword || (present != null && present.mayReadKey(group, key));
     }
 }

@@ -5,11 +5,14 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.core.server.acl.AclCategories;
 import dev.huck.raft.core.server.acl.AclDenial;
 import dev.huck.raft.core.server.acl.AclRuleException;
 import dev.huck.raft.core.server.acl.AclRuleParser;
+import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.acl.KnownCommandNames;
@@ -23,6 +26,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -171,7 +177,25 @@ final class AclCommands {
         List<String> rules = words(command, 2);
         check(client.context().authenticator().user(name), rules, knownCommandNames(client));
         List<String> base = client.context().authenticator().initialRules(name);
-        client.write(InternalLogCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules)));
+        Command write = InternalLogCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules));
+        if (AclRuleParser.hasGroupRule(rules)) {
+            client.answerLater(() -> writeUsers(client, write, true), command);
+        } else {
+            client.write(write);
+        }
+    }
+
+    /** Changes users through the log. A member without groups could not parse a rule about groups. */
+    static CompletionStage<Consumer<Reply>> writeUsers(ClientHandler client, Command write, boolean hasGroupRule) {
+        CompletionStage<Void> supported =
+                hasGroupRule ? client.context().group().requireSupport() : CompletableFuture.completedFuture(null);
+        return supported.thenCompose(done -> client.runner().write(write)).thenApply(result -> reply -> {
+            if (result instanceof Result.Error error) {
+                reply.error(error.message());
+            } else {
+                reply.ok();
+            }
+        });
     }
 
     /**
@@ -236,7 +260,7 @@ final class AclCommands {
         if (!spec.arity().accepts(asked.count())) {
             spec.accept(asked); // This call throws the error for a wrong number of arguments.
         }
-        AclDenial denial = user.check(spec, asked);
+        AclDenial denial = user.check(spec, asked, AclScope.of(spec, asked, Groups.DEFAULT));
         if (denial == null) {
             reply.ok();
         } else {

@@ -3,13 +3,13 @@ package dev.huck.raft.core.server.command;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Result;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.server.acl.AclFileFormat;
 import dev.huck.raft.core.server.acl.AclRuleException;
+import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.KnownCommandNames;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -93,14 +93,10 @@ final class AclFileCommands {
         AclCommands.requireAllMembersSupportAcl(client);
         client.answerLater(
                 () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))
-                        .thenCompose(table -> client.runner().write(InternalLogCommands.loadUsers(table)))
-                        .thenApply(result -> reply -> {
-                            if (result instanceof Result.Error error) {
-                                reply.error(error.message());
-                            } else {
-                                reply.ok();
-                            }
-                        }),
+                        .thenCompose(table -> AclCommands.writeUsers(
+                                client,
+                                InternalLogCommands.loadUsers(table),
+                                table.users().values().stream().anyMatch(AclUser::hasGroupRules))),
                 command);
     }
 

@@ -17,26 +17,26 @@ final class AclReplies {
             reply.nil();
             return;
         }
-        reply.map(6);
+        List<List<String>> permissions = user.permissions();
+        reply.map(3 + permissions.get(0).size());
         reply.text("flags");
         reply.set(user.flags().size());
         user.flags().forEach(reply::text);
         reply.text("passwords");
         reply.array(user.passwords().size());
         user.passwords().forEach(reply::text);
-        List<List<String>> permissions = user.permissions();
         permissions(permissions.get(0), reply);
         reply.text("selectors");
         reply.array(permissions.size() - 1);
         for (List<String> selector : permissions.subList(1, permissions.size())) {
-            reply.map(3);
+            reply.map(selector.size());
             permissions(selector, reply);
         }
     }
 
     private static void permissions(List<String> permissions, Reply reply) {
-        List<String> titles = List.of("commands", "keys", "channels");
-        for (int i = 0; i < titles.size(); i++) {
+        List<String> titles = List.of("commands", "keys", "channels", "groups");
+        for (int i = 0; i < permissions.size(); i++) {
             reply.text(titles.get(i));
             reply.bulk(Latin1Strings.bytes(permissions.get(i)));
         }

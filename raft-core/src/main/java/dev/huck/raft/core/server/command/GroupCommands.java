@@ -60,14 +60,14 @@ final class GroupCommands {
         table.add(
                 spec("status", Arity.arity(2))
                         .help("Returns the replicas and leaders of each node, and the moves left."),
-                query((client, reply) -> placement(groupsOf(client).placement(), reply)));
+                query((view, reply) -> placement(view.placement(), reply)));
         table.add(
                 spec("list", Arity.arity(2)).help("Returns the groups with their kinds, leaders and nodes."),
-                query((client, reply) -> list(visibleGroups(client), reply)));
+                query((view, reply) -> list(view.list(), reply)));
         table.add(
                 spec("names", Arity.arity(2)).help("Returns the names of the groups."),
-                query((client, reply) -> reply.value(
-                        visibleGroups(client).stream().map(GroupInfo::name).toList())));
+                query((view, reply) ->
+                        reply.value(view.list().stream().map(GroupInfo::name).toList())));
         table.add(
                 spec("use", Arity.arity(3))
                         .categories("@connection")
@@ -87,10 +87,6 @@ final class GroupCommands {
         return client.context().group().groups();
     }
 
-    private static List<GroupInfo> visibleGroups(ClientHandler client) {
-        return groupsOf(client).list();
-    }
-
     private static BuiltInCommandHandler okWhenDone(BiFunction<Groups, Command, CompletionStage<Void>> change) {
         return (client, command) -> {
             Groups groups = groupsOf(client);
@@ -98,10 +94,13 @@ final class GroupCommands {
         };
     }
 
-    private static BuiltInCommandHandler query(BiConsumer<ClientHandler, Reply> respond) {
-        return (client, command) -> client.answerLater(
-                () -> resolver(client).latest().thenApply(directory -> reply -> respond.accept(client, reply)),
-                command);
+    private static BuiltInCommandHandler query(BiConsumer<VisibleGroups, Reply> respond) {
+        return (client, command) -> {
+            VisibleGroups view = new VisibleGroups(groupsOf(client), client.userWithGroupRules());
+            client.answerLater(
+                    () -> resolver(client).latest().thenApply(directory -> reply -> respond.accept(view, reply)),
+                    command);
+        };
     }
 
     private static GroupResolver resolver(ClientHandler client) {
@@ -111,7 +110,7 @@ final class GroupCommands {
     /** Only checks the group. The connection's session selects the group when it sees the reply. */
     private static void use(ClientHandler client, Command command) {
         String name = command.string(2);
-        if (name.equals(Groups.DEFAULT)) {
+        if (name.equals(Groups.DEFAULT) || name.equals(client.context().group().name())) {
             client.answer(Reply::ok, command);
         } else {
             client.answerLater(() -> resolver(client).resolve(name).thenApply(group -> Reply::ok), command);

@@ -22,6 +22,8 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.server.acl.AclScope;
+import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -66,6 +68,9 @@ public final class ClientHandler
     /** The newest subscription change that waits for the cluster to count it. State machine thread only. */
     private @Nullable QueuedClientCommand lastChangeAwaitingCount;
 
+    /** The group that the client has selected. Only in the default group can it differ from this handler's group. */
+    private volatile String selectedGroup;
+
     private int taken;
     /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
     private boolean listens;
@@ -79,7 +84,8 @@ public final class ClientHandler
                 runner,
                 0,
                 true,
-                new ConnectionPrincipal(context.authenticator(), connection.remote(), connection::description));
+                new ConnectionPrincipal(
+                        context.authenticator(), context.group().name(), connection.remote(), connection::description));
         context.connections().register(this);
     }
 
@@ -133,10 +139,12 @@ public final class ClientHandler
                 connection, backpressure, context.counters().numbers.incrementAndGet(), term);
         this.pipeline = new CommandPipeline(
                 connection, replicator, runner, backpressure, replies, context.metrics(), context.clock());
-        this.caller = new ConnectionCallerIdentity(connection, replies, runner, context, principal);
+        this.caller = new ConnectionCallerIdentity(
+                connection, replies, runner, context, context.group().name(), principal);
         this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
         this.calls = new ClientCallObserver(context, connection);
         this.isCounted = isCounted;
+        this.selectedGroup = context.group().name();
         if (isCounted) {
             replies.waitForLeaders();
             context.counters().connected.incrementAndGet();
@@ -196,6 +204,26 @@ public final class ClientHandler
     /** Returns the state machine's view of the client. */
     public Caller caller() {
         return caller;
+    }
+
+    /** Returns the view that the state machine of the given group has of the client. */
+    public Caller callerIn(String group) {
+        ConnectionPrincipal principal = caller.principal();
+        ConnectionCallerIdentity view = new ConnectionCallerIdentity(
+                connection, replies, runner, context, group, principal == null ? null : principal.copyFor(group));
+        view.select(database());
+        return view;
+    }
+
+    /** Notes the client's group, so that the client is disconnected if its user loses that group. Thread-safe. */
+    public void onGroupSelected(String group) {
+        selectedGroup = group;
+    }
+
+    /** Returns the connection's user if group rules restrict that user; otherwise null. */
+    public @Nullable AclUser userWithGroupRules() {
+        ConnectionPrincipal principal = caller.principal();
+        return principal == null ? null : principal.userWithGroupRules();
     }
 
     /** Returns a supplier of in-process clients that act as the connection's current user. */
@@ -381,7 +409,9 @@ public final class ClientHandler
     public void recheckPermissions() {
         ConnectionPrincipal principal = caller.principal();
         if (principal != null
-                && (principal.isUserDeleted() || (subscriptions != null && !subscriptions.isPermittedFor(principal)))) {
+                && (principal.isUserDeleted()
+                        || principal.hasLostGroup(selectedGroup)
+                        || (subscriptions != null && !subscriptions.isPermittedFor(principal)))) {
             replies.abort();
         }
     }
@@ -570,12 +600,24 @@ public final class ClientHandler
      */
     public void submitInSession(Command command) {
         Command carried = SessionTag.carried(command);
-        if (context.commands().lookUp(carried).isBuiltIn()) {
+        Command meant = caller.asGroupCommand(carried);
+        if (meant != null && changesNothing(meant)) {
+            context.commands().submit(this, meant);
+            return;
+        }
+        if (meant != null || context.commands().lookUp(carried).isBuiltIn()) {
             throw new CommandException(
                     "ERR this command is answered by the node itself: send it outside of the session");
         }
         pipeline.countAs(isCounted ? calls.counterOf(carried, CommandLookup.NOT_FOUND) : null);
         router.routeInSession(carried, command);
+    }
+
+    /** Whether a {@code RAFT GROUP} command changes neither a group nor the connection's choice of a group. */
+    private boolean changesNothing(Command groupCommand) {
+        CommandSpec spec = context.commands().lookUp(groupCommand).spec();
+        AclScope scope = AclScope.of(spec, groupCommand, null);
+        return !scope.needsAllGroups() && (scope.group() == null || caller.group().equals(scope.group()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ final class ConnectionCallerIdentity implements Caller {
     private final StateMachineRunner runner;
     private final SharedConnectionContext context;
     private final BuiltInCommandTable commands;
+    private final String group;
     private final @Nullable ConnectionPrincipal principal;
     private final ClientMemoryBudget budget;
     private volatile @Nullable Object attachment;
@@ -55,6 +58,7 @@ final class ConnectionCallerIdentity implements Caller {
             ReplyQueue replies,
             StateMachineRunner runner,
             SharedConnectionContext context,
+            String group,
             @Nullable ConnectionPrincipal principal) {
         this.connection = connection;
         this.replies = replies;
@@ -62,6 +66,7 @@ final class ConnectionCallerIdentity implements Caller {
         this.context = context;
         this.commands = context.commands();
         this.budget = context.budget();
+        this.group = group;
         this.principal = principal;
     }
 
@@ -155,6 +160,11 @@ final class ConnectionCallerIdentity implements Caller {
     }
 
     @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
     public int version() {
         return runner.versionInUse();
     }
@@ -162,7 +172,7 @@ final class ConnectionCallerIdentity implements Caller {
     @Override
     public @Nullable String limitedUser() {
         wasInspected = true;
-        return principal == null || principal.hasAllPermissions() ? null : principal.name();
+        return principal == null || principal.hasAllPermissions() ? null : principal.describeForLog();
     }
 
     @Override
@@ -231,7 +241,22 @@ final class ConnectionCallerIdentity implements Caller {
         if (spec != null && !spec.arity().accepts(command.count())) {
             return arityError(spec, command);
         }
-        return user.refusal(spec, command, isInTransaction);
+        Command meant = lookup.isFound() ? null : asGroupCommand(command);
+        AclScope scope = meant == null
+                ? AclScope.of(spec, command, group)
+                : AclScope.of(commands.lookUp(meant).spec(), meant, group);
+        return user.refusal(spec, command, scope, isInTransaction);
+    }
+
+    /** Returns the {@code RAFT GROUP} command that a state machine's command stands for; null if there is none. */
+    @Nullable
+    Command asGroupCommand(Command command) {
+        UnaryOperator<Command> translation = commands.groupCommand(command.name());
+        try {
+            return translation == null ? null : translation.apply(command);
+        } catch (RuntimeException invalid) {
+            return null; // Submitting the command reports the error.
+        }
     }
 
     private static @Nullable String arityError(CommandSpec spec, Command command) {

@@ -2,9 +2,12 @@ package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.server.acl.Authenticator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,11 @@ public interface GroupContext {
      */
     default Groups groups() {
         throw new CommandException("ERR this node has only one group");
+    }
+
+    /** Returns a stage that fails unless all members of the cluster support groups. */
+    default CompletionStage<Void> requireSupport() {
+        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this node has only one group"));
     }
 
     /**

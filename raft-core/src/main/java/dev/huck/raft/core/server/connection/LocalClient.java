@@ -78,7 +78,7 @@ public final class LocalClient implements InternalClient {
                 runner,
                 remote,
                 true,
-                new ConnectionPrincipal(context.authenticator(), remote, () -> "addr=" + remote));
+                new ConnectionPrincipal(context.authenticator(), context.group().name(), remote, () -> "addr=" + remote));
     }
 
     LocalClient(

@@ -13,6 +13,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.AclLog;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.apply.ConnectedClients;
@@ -57,8 +58,10 @@ public final class ServerWiring implements ConnectedClients {
         Options options = host.options();
         this.state = new ReplicatedState(machines, snapshots, this::now, env::wallNanos);
         AuthenticationUserTable users = new AuthenticationUserTable();
-        Authenticator own = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos);
-        Authenticator authenticator = Objects.requireNonNullElse(group.sharedAuthenticator(), own);
+        Authenticator inherited = group.sharedAuthenticator();
+        AclLog denials = inherited == null ? new AclLog() : inherited.log();
+        Authenticator own = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos, denials);
+        Authenticator authenticator = Objects.requireNonNullElse(inherited, own);
         PubSubService pubSub = new PubSubService(this::execute);
         this.context = new SharedConnectionContext(
                 replicator,

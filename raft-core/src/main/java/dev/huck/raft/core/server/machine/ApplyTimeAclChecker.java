@@ -2,21 +2,34 @@ package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Permission;
 import dev.huck.raft.core.server.acl.AclDenial;
+import dev.huck.raft.core.server.acl.AclRuleException;
+import dev.huck.raft.core.server.acl.AclRuleParser;
+import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.acl.KnownCommandNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks ACL permissions for the commands that a script or transaction runs while it is being applied. Only the
- * replicated users count, not the node's own password, so every node decides alike. State machine thread only.
+ * replicated users count, not the node's own password, so every node decides alike. Outside the default group, the log entry has the user's rules. State machine thread only.
  */
 public final class ApplyTimeAclChecker {
+    private static final int MAX_CACHED_USERS = 256;
+
     private final ReplicatedState state;
     private final Function<Command, @Nullable CommandSpec> nodeCommands;
     private final Authenticator authenticator;
+
+    /** The users whose rules were in log entries, by their text. */
+    private final Map<String, AclUser> loggedUsers = new HashMap<>();
 
     /**
      * Creates a checker for the users in the given state.
@@ -40,19 +53,37 @@ public final class ApplyTimeAclChecker {
         if (name == null || spec.flags().contains("no_auth")) {
             return Permission.GRANTED;
         }
-        AclUser user = state.users().get(name);
+        int space = name.indexOf(' ');
+        AclUser user = space < 0 ? state.users().get(name) : loggedUser(name);
+        AclScope scope = AclScope.of(spec, command, space < 0 ? Groups.DEFAULT : null);
         // A deleted user is treated as a new user, who has no permissions.
-        AclDenial denial = (user == null ? AclUser.NEW : user).check(spec, command);
+        AclDenial denial = (user == null ? AclUser.NEW : user).check(spec, command, scope);
         if (denial == null) {
             return Permission.GRANTED;
         }
         if (isTried) {
-            authenticator.recordScriptDenial(denial, name);
+            authenticator.recordScriptDenial(denial, space < 0 ? name : name.substring(0, space));
         }
         return switch (denial.reason()) {
-            case COMMAND, AUTH -> Permission.COMMAND_DENIED;
+            case COMMAND, GROUP, AUTH -> Permission.COMMAND_DENIED;
             case KEY -> Permission.KEY_DENIED;
             case CHANNEL -> Permission.CHANNEL_DENIED;
         };
+    }
+
+    private AclUser loggedUser(String line) {
+        if (loggedUsers.size() > MAX_CACHED_USERS) {
+            loggedUsers.clear();
+        }
+        return loggedUsers.computeIfAbsent(line, ApplyTimeAclChecker::parse);
+    }
+
+    private static AclUser parse(String line) {
+        List<String> words = List.of(line.split(" "));
+        try {
+            return AclRuleParser.apply(AclUser.NEW, words.stream().skip(1).toList(), KnownCommandNames.ANY);
+        } catch (AclRuleException e) {
+            return AclUser.NEW; // A client with all permissions has sent the internal command itself.
+        }
     }
 }

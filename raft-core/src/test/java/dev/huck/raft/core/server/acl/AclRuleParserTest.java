@@ -38,7 +38,8 @@ class AclRuleParserTest {
     }
 
     private static boolean isAllowed(AclUser user, CommandSpec spec, String... words) {
-        return user.check(spec, Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length))) == null;
+        Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
+        return user.check(spec, command, AclScope.of(spec, command, "default")) == null;
     }
 
     @Test
@@ -121,7 +122,7 @@ class AclRuleParserTest {
         assertFalse(isAllowed(user, GET, "get", "w1"));
         assertEquals(
                 "This user has no permissions to access the 'r1' key",
-                user.check(DEL, Command.of("del", "w1", "r1")).explanation());
+                user.check(DEL, Command.of("del", "w1", "r1"), new AclScope("default", false)).explanation());
     }
 
     /** An example is {@code SORT a GET b*}, whose keys depend on the sorted elements. */

@@ -141,7 +141,7 @@ class AclRulesFuzzTest {
         for (CommandSpec spec : List.of(AclRuleParserTest.GET, AclRuleParserTest.DEL, AclRuleParserTest.SELECT)) {
             Command command = Command.of(spec.name(), "a", random.nextInt(3));
             boolean mayAll = user.hasAllPermissions();
-            assertTrue(!mayAll || user.check(spec, command) == null, what);
+            assertTrue(!mayAll || user.check(spec, command, AclScope.of(spec, command, "default")) == null, what);
         }
     }
 }
