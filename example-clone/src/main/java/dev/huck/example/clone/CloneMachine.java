@@ -65,6 +65,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -87,7 +88,8 @@ public final class CloneMachine implements Machine {
     private final HeapSizeProposer heapSize;
     private final RedisImportCommands imports;
     private final RdbSyncCommand exports;
-    private final CommandTable commands;
+    private final CloneSharding sharding;
+ private final CommandTable commands;
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
 
@@ -110,6 +112,7 @@ public final class CloneMachine implements Machine {
         imports = new RedisImportCommands(database, readyKeys, scripts);
         exports = new RdbSyncCommand(database, scripts);
         redelivery = new PopRedelivery(database);
+ sharding = new CloneSharding(database, scripts);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth);
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
@@ -238,6 +241,11 @@ public final class CloneMachine implements Machine {
     }
 
     @Override
+    public Sharding sharding() {
+        return sharding;
+    }
+
+    @Override
     public boolean reportsKeys() {
         return true;
     }
@@ -340,6 +348,7 @@ public final class CloneMachine implements Machine {
         new DumpRestoreCommands(database, readyKeys).declare(table);
         imports.declare(table);
         RdbSyncCommand.declare(table);
+ sharding.declare(table);
         return table.build();
     }
 }

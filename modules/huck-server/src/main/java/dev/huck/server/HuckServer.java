@@ -44,6 +44,9 @@ public final class HuckServer {
             "build",
             "jars");
 
+    /** These settings are newer than custom options, so a program may already have an option of the same name. */
+    private static final Set<Setting> NEWER_SETTINGS = Set.of(Setting.STANDALONE, Setting.SHARDS, Setting.CLUSTER_PORT);
+
     final String name;
     final Supplier<? extends Machine> machine;
     final List<CustomOption> options = new ArrayList<>();
@@ -187,11 +190,11 @@ public final class HuckServer {
      * @return this
      */
     public HuckServer option(String option, String label, String help, Consumer<String> value) {
-        // --standalone is newer than this method, so a program may already have an option with that name.
-        boolean taken = (Setting.named(option) != null && Setting.named(option) != Setting.STANDALONE)
+        Setting own = Setting.named(option);
+        boolean taken = (own != null && !NEWER_SETTINGS.contains(own))
                 || FlagAlias.isAlias(option)
                 || RESERVED.contains(option)
-                || options.stream().anyMatch(own -> own.name().equals(option));
+                || options.stream().anyMatch(custom -> custom.name().equals(option));
         if (taken || !option.matches("[a-z][a-z0-9-]+")) {
             throw new IllegalArgumentException("'" + option + "' can't be an option's name: use at least two lower-case"
                     + " letters, digits or dashes, and a name that no other option has");

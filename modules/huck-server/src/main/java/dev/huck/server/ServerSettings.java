@@ -168,6 +168,12 @@ final class ServerSettings {
         if (server.settings().contains(Setting.STANDALONE)) {
             ifSet(Setting.STANDALONE, value -> options.standalone(value.asBoolean()));
         }
+        if (server.settings().contains(Setting.SHARDS)) {
+            ifSet(Setting.SHARDS, value -> options.shards(value.asInt(0, Integer.MAX_VALUE)));
+        }
+        if (server.settings().contains(Setting.CLUSTER_PORT)) {
+            ifSet(Setting.CLUSTER_PORT, value -> options.clusterPort(value.asInt(0, 65535)));
+        }
         ifSet(Setting.CHECK_INVARIANTS, value -> options.checkInvariants(value.asBoolean()));
         ifSet(Setting.INSECURE, value -> options.insecure(value.asBoolean()));
         applyDurations(options);

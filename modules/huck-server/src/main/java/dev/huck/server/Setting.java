@@ -51,6 +51,8 @@ enum Setting {
                     + " with a redirect of the kind moved, try or sentinel (default: forward)"),
     FORWARD("", "the same as --redirect forward; --forward=false is the same as --redirect try"),
     STANDALONE("", "look like a single Redis master to clients, on every node; refuse CLUSTER and SENTINEL"),
+    SHARDS("number", "divide the keys of a new cluster among this many shards, for good; for programs that support it"),
+    CLUSTER_PORT("port", "a second port, at which a cluster with shards looks like a Redis Cluster"),
     LEADER_PATIENCE("time", "how long commands wait for a leader before they are refused (default: 3s)"),
     AUTH("password", "password of the user 'default'; prefer HUCK_AUTH or --auth-file"),
     AUTH_FILE("file", "file that contains the password of the user 'default'"),

@@ -147,6 +147,15 @@ public interface Machine {
     }
 
     /**
+     * Returns this instance's support for {@link Options.Builder#shards}. May be called on any thread.
+     *
+     * @return null by default, so that a node with that option refuses to start
+     */
+    default @Nullable Sharding sharding() {
+        return null;
+    }
+
+    /**
      * Returns the settings that are part of the replicated data, and therefore equal on every node. {@code CONFIG GET}
      * shows them beside the node's settings. {@code CONFIG SET} of such settings is converted into the write
      * {@code config-set name value …}, which the state machine must declare. May be called on any thread.

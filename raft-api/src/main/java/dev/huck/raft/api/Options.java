@@ -563,10 +563,22 @@ public final class Options {
         return values.kinds;
     }
 
+    /** @return the number of shards of a new cluster; 0 for none */
+    public int shards() {
+        return values.shards;
+    }
+
+    /** @return the port that speaks Redis Cluster; 0 for none */
+    public int clusterPort() {
+        return values.clusterPort;
+    }
+
     /** Builds {@link Options}. */
     public static final class Builder {
         private static final int MAX_ID_LENGTH = 255;
         private static final int MAX_EXPECTED_NODES = 99;
+ private static final int MAX_SHARDS = 1024;
+ private static final int MAX_PORT = 65535;
         /** The maximum length of a DNS label. */
         private static final int MAX_DISCOVERY_NAME_BYTES = 63;
 
@@ -634,6 +646,8 @@ public final class Options {
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
         private Map<String, Supplier<? extends Machine>> kinds = Map.of();
+ private int shards;
+ private int clusterPort;
 
         private Builder() {}
 
@@ -701,6 +715,31 @@ public final class Options {
             this.programVersion = other.programVersion;
             this.clock = other.clock;
             this.kinds = other.kinds;
+            this.shards = other.shards;
+            this.clusterPort = other.clusterPort;
+        }
+
+        /**
+         * Divides the keys of a cluster that has none yet among this many groups, for good. Other nodes learn the number
+         * from the cluster. The state machine must support {@link Machine#sharding}.
+         *
+         * @param value up to 1,024; 0, the default, for a cluster that is created without shards
+         * @return this
+         */
+        public Builder shards(int value) {
+            this.shards = value;
+            return this;
+        }
+
+        /**
+         * Opens a second port on the node's host, at which a cluster with shards looks like a Redis Cluster.
+         *
+         * @param value the port; 0, the default, for none
+         * @return this
+         */
+        public Builder clusterPort(int value) {
+            this.clusterPort = value;
+            return this;
         }
 
         /**
@@ -1140,6 +1179,13 @@ public final class Options {
             check(
                     electionTimeoutMax.compareTo(electionTimeoutMin) > 0,
                     "electionTimeoutMax must be longer than electionTimeoutMin");
+            check(shards >= 0 && shards <= MAX_SHARDS, "shards must be 1 to " + MAX_SHARDS + ", or 0 for none");
+            check(
+                    shards == 0 || redirect == Redirect.FORWARD,
+                    "redirect must be forward in a cluster with shards: give cluster clients a clusterPort");
+            check(
+                    clusterPort >= 0 && clusterPort <= MAX_PORT && (clusterPort == 0 || !address.endsWith(":" + clusterPort)),
+                    "clusterPort must be a port other than the node's own, or 0 for none");
             check(snapshotsKept >= 1, "snapshotsKept must be at least 1");
             check(maxCommandBytes >= 1024 && maxCommandBytes <= 512 << 20, "maxCommandBytes must be 1 KiB to 512 MiB");
             check(memoryBudgetBytes >= 1 << 20, "memoryBudgetBytes must be at least 1 MiB");

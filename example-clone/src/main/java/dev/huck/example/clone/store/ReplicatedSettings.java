@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * @param scriptMaxSteps the steps after which a script is stopped even if it has written
  * @param scriptMaxMemory the bytes of memory above which a script is stopped even if it has written; 0 to follow the
  *     heap size
+ * @param shard the keys that this state machine holds; clients can neither see nor change this setting
  */
 public record ReplicatedSettings(
         String events,
@@ -35,7 +36,8 @@ public record ReplicatedSettings(
         long heapSize,
         long redeliverAfter,
         long scriptMaxSteps,
-        long scriptMaxMemory) {
+        long scriptMaxMemory,
+ Shard shard) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
@@ -45,12 +47,13 @@ public record ReplicatedSettings(
     public static final String REDELIVER_AFTER = "redeliver-after";
     private static final String SCRIPT_MAX_STEPS = "script-max-steps";
     private static final String SCRIPT_MAX_MEMORY = "script-max-memory";
+ public static final String SHARD = "shard";
     /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
     static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
 
     /** The default is 10 eviction samples. Redis samples only 5 keys, but it also keeps a pool of good candidates. */
     public static final ReplicatedSettings DEFAULT =
-            new ReplicatedSettings("", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000, 100_000_000_000L, 0);
+            new ReplicatedSettings("", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000, 100_000_000_000L, 0, Shard.NONE);
 
     private static final long MIN_SCRIPT_STEPS = 1_000_000;
     private static final int MAX_SAMPLES = 64;
@@ -107,6 +110,9 @@ public record ReplicatedSettings(
     Map<String, String> stored() {
         Map<String, String> stored = new TreeMap<>(all());
         SINCE_REDIS_7_4.forEach(name -> stored.remove(name, DEFAULT.all().get(name)));
+        if (shard.exists()) {
+            stored.put(SHARD, shard.toString());
+        }
         return stored;
     }
 
@@ -127,8 +133,8 @@ public record ReplicatedSettings(
      *
      * @throws CommandException with the error text of Redis if the value is invalid
      */
-    ReplicatedSettings with(String name, String value) {
-        if (!all().containsKey(name)) {
+    public ReplicatedSettings with(String name, String value) {
+ if (!all().containsKey(name) && !name.equals(SHARD)) {
             throw new CommandException("ERR there is no such setting");
         }
         return new ReplicatedSettings(
@@ -140,7 +146,8 @@ public record ReplicatedSettings(
                 name.equals(HEAP_SIZE) ? size(name, value) : heapSize,
                 name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter,
                 name.equals(SCRIPT_MAX_STEPS) ? scriptSteps(value) : scriptMaxSteps,
-                name.equals(SCRIPT_MAX_MEMORY) ? size(name, value) : scriptMaxMemory);
+                name.equals(SCRIPT_MAX_MEMORY) ? size(name, value) : scriptMaxMemory,
+ name.equals(SHARD) ? Shard.parse(value) : shard);
     }
 
     private static long scriptSteps(String value) {

@@ -35,6 +35,15 @@ public interface ClientConnection {
     }
 
     /**
+     * Whether the client has connected to {@link dev.huck.raft.api.Options#clusterPort}. May be called from any thread.
+     *
+     * @return false by default
+     */
+    default boolean isOnClusterPort() {
+        return false;
+    }
+
+    /**
      * Describes the client for diagnostics. May be called from any thread.
      *
      * @return words of the form {@code name=value}, as {@code CLIENT INFO} shows them

@@ -100,7 +100,7 @@ final class GroupAdmin {
             if (!GroupNames.isValid(name)) {
                 throw rejected("ERR the name of a group must have " + GroupNames.RULE);
             }
-            if (name.equals(Groups.DEFAULT) || current.group(name) != null) {
+            if (name.equals(Groups.DEFAULT) || current.group(name) != null || current.shards().shardOf(name) >= 0) {
                 throw rejected("EXISTS a group named '" + name + "' exists");
             }
             if (node.kind(kind) == null) {
@@ -201,6 +201,18 @@ final class GroupAdmin {
 
     CompletionStage<Void> cancel() {
         return runIfInUse(current -> directory.write(DirectoryCommands.cancel()));
+    }
+
+    /** Returns a stage that completes when all shards have the latest shared state, and fails if that takes too long. */
+    CompletionStage<Void> awaitSharedState() {
+        long deadline = directory.now() + node.options().requestTimeout().toNanos();
+        return run(current -> await(later -> {
+            boolean isSynced = later.shards().isSynced(current.shards().version());
+            if (!isSynced && directory.now() - deadline > 0) {
+                throw rejected("ERR a shard has not received the shared state in time");
+            }
+            return isSynced;
+        }));
     }
 
     /** Builds without groups can't apply any change of the directory, so nothing is written before the first group. */

@@ -12,6 +12,7 @@ import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.routing.RoutingSession;
+import dev.huck.raft.core.group.routing.ShardLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupHost implements GroupContext, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
-    private final AtomicLong version = new AtomicLong();
+    private final ShardLocator shards = new NodeShards(this);
+ private final AtomicLong version = new AtomicLong();
     private volatile @Nullable GroupNode node;
     private volatile @Nullable GroupRuntime runtime;
     private volatile List<String> folders = List.of();
@@ -45,14 +47,15 @@ public final class GroupHost implements GroupContext, GroupLocator {
      * @throws IOException if the folders of the replicas can't be listed
      */
     public synchronized void attach(GroupNode attached) throws IOException {
-        folders = attached.environment().replicaFolders();
+        ShardSetup.check(attached);
+ folders = attached.environment().replicaFolders();
         node = attached;
     }
 
     /** Starts the node's replicas, once the default group runs. */
     public void start() {
         node().home().runner().directory().onChange(this::directoryChanged);
-        if (!folders.isEmpty() || directory().isInUse()) {
+        if (!folders.isEmpty() || directory().isInUse() || isSharded()) {
             directoryChanged();
         }
     }
@@ -215,6 +218,23 @@ public final class GroupHost implements GroupContext, GroupLocator {
         return started == null
                 ? GroupDirectory.EMPTY
                 : started.home().runner().directory().get();
+    }
+
+    @Override
+    public ShardLocator shards() {
+        return shards;
+    }
+
+    /** Returns the number of shards. Until the directory has that number, it is taken from the node's options. */
+    int shardCount() {
+        GroupNode started = node;
+        int recorded = directory().shards().count();
+        return recorded > 0 || started == null ? recorded : started.options().shards();
+    }
+
+    @Override
+    public boolean isSharded() {
+        return shardCount() > 0;
     }
 
     @Override

@@ -60,6 +60,11 @@ final class GroupRuntime {
         this.relay = new Relay(node.environment(), node.options(), new RelayNetwork(), registry, firstId, onChange);
     }
 
+    /** Returns the default group's status as of the last pass. */
+    NodeStatus cluster() {
+        return cluster;
+    }
+
     private void afterPass(GroupDirectory directory) {
         cluster = node.home().node().status();
         admin.check(directory);

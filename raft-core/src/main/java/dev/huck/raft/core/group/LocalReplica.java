@@ -37,6 +37,7 @@ final class LocalReplica {
 
     private ReplicaFolders.@Nullable OpenedReplica opened;
     private @Nullable GroupLeaderAgent leader;
+ private @Nullable ShardAgent shardAgent;
     private @Nullable ReplicaEndpoint endpoint;
     private boolean hasLostLog;
     private boolean isServing;
@@ -87,6 +88,7 @@ final class LocalReplica {
             reconcileClosed(record, replica);
         } else if (replica.node().equals(self)) {
             follow(opened.replica(), record, replica);
+            followShard(opened.replica(), current, record, replica);
         }
     }
 
@@ -104,6 +106,17 @@ final class LocalReplica {
         } else if (!awaitsFounder && (problem == null || directory.now() - failedAt > REOPEN_NANOS)) {
             open(new ReplicaIdentity(group, record.id(), record.kind(), number, isFounder), isNew ? record : null);
         }
+    }
+
+    private void followShard(RunningReplica running, GroupDirectory current, GroupRecord record, ReplicaRecord replica) {
+        int shard = current.shards().shardOf(group);
+        if (shard < 0 || replica.storeId() != running.node().status().storeId()) {
+            return;
+        }
+        if (shardAgent == null) {
+            shardAgent = new ShardAgent(supervisor.home(), running, directory, supervisor::wake);
+        }
+        shardAgent.reconcile(current, record, shard);
     }
 
     /** Ids are reused only if the default group has lost committed entries, which a low durability allows. */
@@ -219,7 +232,8 @@ final class LocalReplica {
         }
         endpoint = null;
         leader = null;
-        opened = null;
+ shardAgent = null;
+ opened = null;
         isStopping = false;
         if (failure != null && isFatal) {
             failNode(failure);

@@ -127,6 +127,11 @@ final class ReplicaFolders {
         }
 
         @Override
+        public boolean isShard() {
+            return node.home().runner().directory().get().shards().shardOf(name) >= 0;
+        }
+
+        @Override
         public Authenticator sharedAuthenticator() {
             return node.home().context().authenticator();
         }

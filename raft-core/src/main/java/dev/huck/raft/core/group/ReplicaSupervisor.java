@@ -50,6 +50,7 @@ final class ReplicaSupervisor {
     private final ReplicaFolders folders;
     private final ReplicaRegistry registry;
     private final PlacementController controller;
+ private final ShardSetup shardSetup;
     private final BackgroundStep firstRead;
     private final BackgroundStep lossReport;
     private final Consumer<GroupDirectory> afterPass;
@@ -84,7 +85,8 @@ final class ReplicaSupervisor {
         this.folders = folders;
         this.registry = registry;
         this.afterPass = afterPass;
-        this.controller = new PlacementController(directory, node.options().joinTimeout(), this::wake);
+        this.controller = new PlacementController(directory, node.options().joinTimeout(), node.engine().maxReplicasPerNode(), this::wake);
+ this.shardSetup = new ShardSetup(node, directory, this::wake);
         this.firstRead = new BackgroundStep(directory, this::wake);
         this.lossReport = new BackgroundStep(directory, this::wake);
     }
@@ -114,7 +116,11 @@ final class ReplicaSupervisor {
         return node.engine();
     }
 
-    ReplicaRegistry registry() {
+    RunningReplica home() {
+ return node.home();
+ }
+
+ ReplicaRegistry registry() {
         return registry;
     }
 
@@ -200,7 +206,8 @@ final class ReplicaSupervisor {
                 createMissing(current, group, wanted, self);
             }
         }
-        controller.reconcile();
+        shardSetup.reconcile(current, self);
+ controller.reconcile();
     }
 
     /** A folder that was claimed is never created again, because its replica has forgotten its votes. */

@@ -239,7 +239,7 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public boolean leads() {
-        return status().role() == Role.LEADER;
+        return status().role() == Role.LEADER || groupHost().isSharded();
     }
 
     /** Returns the consensus core, for tests that run the node on one thread. */

@@ -88,6 +88,11 @@ public final class RespConnection implements ClientConnection {
     }
 
     @Override
+    public boolean isOnClusterPort() {
+        return socket.isOnClusterPort();
+    }
+
+    @Override
     public String name() {
         return info.name();
     }

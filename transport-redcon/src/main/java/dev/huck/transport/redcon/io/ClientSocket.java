@@ -31,6 +31,7 @@ public final class ClientSocket {
 
     private final SocketChannel channel;
     private final String remote;
+ private final boolean isOnClusterPort;
     private final ClientOutputBuffer outbox;
     /** Used only on the event loop. */
     private BooleanSupplier busy = () -> false;
@@ -45,6 +46,8 @@ public final class ClientSocket {
     public ClientSocket(SocketChannel channel, Options options, ClientOutputMemoryBudget budget) {
         this.channel = channel;
         this.remote = formatAddress(channel.remoteAddress());
+        InetSocketAddress local = options.clusterPort() == 0 ? null : channel.localAddress();
+        this.isOnClusterPort = local != null && local.getPort() == options.clusterPort();
         this.outbox = new ClientOutputBuffer(this, channel, options.maxOutputBytes(), budget);
         channel.attr(KEY).set(this);
         long idle = options.idleTimeout().toNanos();
@@ -70,7 +73,11 @@ public final class ClientSocket {
         return remote;
     }
 
-    public String local() {
+    public boolean isOnClusterPort() {
+ return isOnClusterPort;
+ }
+
+ public String local() {
         return formatAddress(channel.localAddress());
     }
 

@@ -27,7 +27,7 @@ final class ScanCursorFormat {
 
     static long withPosition(byte[] key, ScannedKeys keys) {
         long position = FIRST_POSITION + keys.rank(key) * POSITIONS / keys.size();
-        return position << HASH_BITS | hash(key);
+        return position << HASH_BITS | (hash(key) & ~keys.reservedCursorBits());
     }
 
     static long hashOnly(byte[] key) {
@@ -48,7 +48,7 @@ final class ScanCursorFormat {
         long hash = cursor & ((1L << HASH_BITS) - 1);
         byte[] found = null;
         for (int radius = 16; found == null && radius <= MAX_SEARCH_RADIUS; radius *= 4) {
-            found = first(keys, keys.nth(Math.max(0, rank - radius)), 2L * radius, key -> hash(key) == hash);
+            found = first(keys, keys.nth(Math.max(0, rank - radius)), 2L * radius, key -> (hash(key) & ~keys.reservedCursorBits()) == hash);
         }
         return found;
     }

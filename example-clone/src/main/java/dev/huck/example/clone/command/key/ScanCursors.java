@@ -51,7 +51,7 @@ public final class ScanCursors {
         // A read keeps the old format as long as its cursor may reach an older node or an entry of an older version.
         boolean hasPosition = context instanceof WriteContext
                 ? !CommandVersionGate.isBeforeRedis74(context)
-                : versionGate.hasAppliedRedis74();
+                : versionGate.hasAppliedRedis74() || keys.reservedCursorBits() != 0;
         long cursor = hasPosition ? ScanCursorFormat.withPosition(key, keys) : ScanCursorFormat.hashOnly(key);
         local.put(cursor, key);
         if (context instanceof WriteContext write) {
@@ -85,8 +85,7 @@ public final class ScanCursors {
         if (cached != null) {
             return cached;
         }
-        return CommandVersionGate.isBeforeRedis74(context)
-                ? ScanCursorFormat.findHashOnly(cursor, keys)
+        return CommandVersionGate.isBeforeRedis74(context) && keys.reservedCursorBits() == 0 ? ScanCursorFormat.findHashOnly(cursor, keys)
                 : ScanCursorFormat.find(cursor, keys);
     }
 

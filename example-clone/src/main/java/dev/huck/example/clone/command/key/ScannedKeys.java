@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.key;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.internal.HashSlot;
 import java.util.function.Predicate;
 
 /** The sorted keys of a database, or the fields of a collection, that a scan iterates over. */
@@ -18,11 +19,21 @@ interface ScannedKeys {
     /** Passes the keys in order to a predicate, starting at {@code from}, until the predicate returns false. */
     void visit(byte[] from, Predicate<byte[]> continues);
 
+    /** Returns the bits of a cursor that must be 0, because the node puts the number of the shard there. */
+    default long reservedCursorBits() {
+        return 0;
+    }
+
     /** The keys of the selected database. */
     record OfDatabase(ReadContext context, Database database) implements ScannedKeys {
         @Override
         public long size() {
             return database.size();
+        }
+
+        @Override
+        public long reservedCursorBits() {
+            return HashSlot.cursorMask(database.settings().shard().count());
         }
 
         @Override

@@ -57,7 +57,11 @@ public final class ReplicatedScriptCache {
         }
     }
 
-    int size() {
+    boolean isLoaded(String name) {
+ return loaded.containsKey(name);
+ }
+
+ int size() {
         return loaded.size() + evaluated.size();
     }
 

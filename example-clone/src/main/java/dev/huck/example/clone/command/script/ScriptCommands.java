@@ -25,6 +25,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -336,11 +337,36 @@ public final class ScriptCommands {
         if (!cache.restore(in)) {
             return;
         }
+        replaceLibraries(ReplicatedScriptCache.read(in));
+    }
+
+    private void replaceLibraries(List<byte[]> all) throws IOException {
         List<FunctionLibrary> restored = new ArrayList<>();
-        for (byte[] stored : ReplicatedScriptCache.read(in)) {
+        for (byte[] stored : all) {
+            FunctionLibrary known = libraries.all().stream()
+                    .filter(library -> Arrays.equals(stored(library), stored))
+                    .findAny()
+                    .orElse(null);
             int revision = stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0];
-            restored.add(library(withFirstByte(stored, '#'), revision));
+            restored.add(known != null ? known : library(withFirstByte(stored, '#'), revision));
         }
         libraries.add(restored, false, true);
+    }
+
+    /** Whether {@code SCRIPT LOAD} has added a script. */
+    public boolean isLoaded(byte[] source) {
+        return cache.isLoaded(ReplicatedScriptCache.name(source));
+    }
+
+    /**
+     * Replaces all scripts and libraries with those of {@link #capture}.
+     *
+     * @param loaded the scripts that {@code SCRIPT LOAD} has added
+     * @param stored the libraries
+     */
+    public void replaceAll(List<byte[]> loaded, List<byte[]> stored) throws IOException {
+        replaceLibraries(stored);
+        cache.clear();
+        loaded.forEach(source -> cache.load(new Script(ReplicatedScriptCache.name(source), source)));
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.example.clone.command.stream.StreamReadOptions;
+import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
@@ -176,6 +177,9 @@ final class ScriptInvocation implements ScriptEngine.Run {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
         user.check(context, command);
+        if (settings.shard().exists()) {
+            ShardRules.checkInScript(settings.shard(), keys, spec, command);
+        }
         if (isReadOnly && spec.flags().contains("write")) {
             throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
         }

@@ -34,6 +34,10 @@ public final class GroupLeaderAgent {
 
     private String candidate = "";
     private long candidateSince;
+
+    /** Whether the candidate was chosen while this node led, and has kept up since, so that it has not just returned. */
+    private boolean isCandidateSteady;
+
     private long earlierCommitIndex;
     private long earlierCommitAt;
 
@@ -57,6 +61,9 @@ public final class GroupLeaderAgent {
                 && status.term() > group.leader().term()
                 && report.isIdle()) {
             report.start(directory.write(DirectoryCommands.leader(group, status.id(), status.term())));
+        }
+        if (candidate.isEmpty() && group.leader().preferred().equals(status.id())) {
+            candidate = status.id();
         }
         if (!membership.isIdle() || !isStable(status)) {
             return;
@@ -166,9 +173,10 @@ public final class GroupLeaderAgent {
             earlierCommitAt = now;
         }
         if (!keepsUp || !candidate.equals(preferred)) {
+            isCandidateSteady = keepsUp && !candidate.isEmpty();
             candidate = preferred;
             candidateSince = now;
         }
-        return now - candidateSince > STABLE_ELECTION_TIMEOUTS * timeout;
+        return now - candidateSince > (isCandidateSteady ? 1 : STABLE_ELECTION_TIMEOUTS) * timeout;
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out rebalancing and draining, spreads the leaders, and gives up groups whose creation has stalled. Acts only on the
+ * Creates shards, carries out rebalancing and draining, spreads the leaders, and gives up groups whose creation has stalled. Acts only on the
  * default group's leader. Used on the thread for groups.
  */
 public final class PlacementController {
@@ -25,6 +25,7 @@ public final class PlacementController {
     private final DirectoryClient directory;
     private final BackgroundStep step;
     private final long creationTimeoutNanos;
+ private final int maxReplicasPerNode;
 
     /** The groups that are being created, by id. */
     private final Map<Long, Creation> creations = new TreeMap<>();
@@ -36,7 +37,8 @@ public final class PlacementController {
     private record Creation(GroupRecord group, long since) {}
 
     /** @param wake asks for another call of {@link #reconcile} */
-    public PlacementController(DirectoryClient directory, Duration creationTimeout, Runnable wake) {
+    public PlacementController(DirectoryClient directory, Duration creationTimeout, int maxReplicasPerNode, Runnable wake) {
+ this.maxReplicasPerNode = maxReplicasPerNode;
         this.directory = directory;
         this.step = new BackgroundStep(directory, wake);
         this.creationTimeoutNanos = creationTimeout.toNanos();
@@ -65,6 +67,14 @@ public final class PlacementController {
                     && current.groupsOn(node).isEmpty()) {
                 return DirectoryCommands.drain(node, false);
             }
+        }
+        List<String> voters = members.stream()
+                .filter(member -> member.voter() && !directory.cluster().isUnresponsive(member.storeId()))
+                .map(MemberInfo::id)
+                .toList();
+        Command forShards = current.isSharded() ? ShardPlanner.next(current, voters, maxReplicasPerNode) : null;
+        if (forShards != null) {
+            return forShards;
         }
         List<String> available = members.stream()
                 .filter(member -> !directory.cluster().isUnresponsive(member.storeId()))

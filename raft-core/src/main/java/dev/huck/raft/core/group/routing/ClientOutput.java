@@ -59,6 +59,11 @@ final class ClientOutput {
         return isDisconnecting || isClosed;
     }
 
+    /** Whether the client has left. */
+    boolean isClosed() {
+        return isClosed;
+    }
+
     /** Discards all further output, because the client has left. */
     void closed() {
         isClosed = true;

@@ -15,7 +15,6 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.command.ReadConsistencyCommands;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +42,10 @@ final class ConnectionRouter {
     /** The routes to other groups that may still have unanswered commands. */
     private final List<GroupRoute> routes = new ArrayList<>();
 
-    /** The work that waits until the selected group is known. */
-    private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
+    private final CommandGate gate;
+    private final ShardRoutes shardRoutes;
+    private final ShardRouter shards;
 
-    private boolean isWaiting = true;
     private volatile GroupRoute selected;
 
     // The state of the connection after the client's last command, which may still be delayed.
@@ -72,10 +71,14 @@ final class ConnectionRouter {
                 handler);
         this.homeRoute = new GroupRoute(context, Groups.DEFAULT, 0);
         this.selected = homeRoute;
+        this.gate = new CommandGate(output.lock);
+        gate.close();
+        this.shardRoutes = new ShardRoutes(context, homeRoute, gate);
         this.home = homeRoute.connectHome(
                 handler,
                 recording -> handler.reply(
-                        sink -> connection.switchAfterFlush(recording, () -> output.lock.post(this::resume))));
+                        sink -> connection.switchAfterFlush(recording, gate::open)));
+ this.shards = new ShardRouter(shardRoutes, home::handler);
         output.touch(home);
     }
 
@@ -89,11 +92,7 @@ final class ConnectionRouter {
             }
             boolean isQueued = isInTransaction;
             observe(command);
-            if (isWaiting) {
-                delayed.add(() -> route(request, command, isQueued));
-            } else {
-                route(request, command, isQueued);
-            }
+            gate.run(() -> route(request, command, isQueued));
         });
     }
 
@@ -127,7 +126,7 @@ final class ConnectionRouter {
             case "multi" -> {
                 Machine machine = selected.prototype();
                 isInTransaction |= command.count() == 0
-                        && (isWaiting || machine == null || machine.commands().contains("multi"));
+                        && (gate.isClosed() || machine == null || machine.commands().contains("multi")) && (!isSharded() || home.handler(settings).refusal(command) == null);
             }
             case "exec", "discard" -> isInTransaction = false;
             case "raft" -> observeReadOptions(command);
@@ -154,18 +153,31 @@ final class ConnectionRouter {
     }
 
     private void route(RoutedCommand request, Command command, boolean isQueued) {
-        if (isQueued) {
-            selected.add(request);
-            return;
-        }
-        String group = NodeCommands.selectedGroup(command, context.home());
+        String group = isQueued ? null : NodeCommands.selectedGroup(command, context.home());
         if (group != null) {
-            select(request, group);
-        } else if (isForDefaultGroup(command)) {
+            // Commands for a shard must not be overtaken through the route that the selection opens.
+            shardRoutes.afterEarlierCommands(() -> select(request, group));
+        } else if (isSharded()) {
+            shards.route(request, command);
+        } else if (!isQueued && isForDefaultGroup(command)) {
             homeRoute.add(request);
         } else {
-            selected.add(request);
+            int shard = context.locator().directory().shards().shardOf(selected.name());
+            String refusal = shard < 0 ? null : shards.refusal(shard, command);
+            if (refusal == null) {
+                selected.add(request);
+            } else {
+                request.fail(refusal);
+                if (isQueued) {
+                    output.disconnect(); // The transaction would run without this command.
+                }
+            }
         }
+    }
+
+    /** Whether commands go to the shards of their keys. */
+    private boolean isSharded() {
+        return selected.equals(homeRoute) && shardRoutes.count() > 0;
     }
 
     private boolean isForDefaultGroup(Command command) {
@@ -181,14 +193,14 @@ final class ConnectionRouter {
             request.fail("ERR a group can only be selected in database 0: send SELECT 0 first");
             return;
         }
-        isWaiting = true;
-        homeRoute.add(request.answering(reply -> {
+        gate.close();
+ homeRoute.add(request.answering(reply -> {
             request.onAnswer().accept(reply);
             if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
                 GroupRecord found = context.locator().directory().group(group);
                 use(group, found == null ? GroupRoute.UNRESOLVED : found.id());
             }
-            output.lock.post(this::resume);
+            gate.open();
         }));
     }
 
@@ -207,21 +219,10 @@ final class ConnectionRouter {
         inOrder(() -> use(group, GroupRoute.UNRESOLVED));
     }
 
-    private void resume() {
-        isWaiting = false;
-        while (!isWaiting && !delayed.isEmpty()) {
-            delayed.remove().run();
-        }
-    }
+    
 
     private void inOrder(Runnable task) {
-        output.lock.run(() -> {
-            if (isWaiting) {
-                delayed.add(task);
-            } else {
-                task.run();
-            }
-        });
+        output.lock.run(() -> gate.run(task));
     }
 
     // ---- the transport's commands
@@ -275,13 +276,17 @@ final class ConnectionRouter {
     boolean selectDatabase(int database) {
         return output.lock.call(() -> {
             Machine machine = selected.prototype();
-            boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
+            boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases() && !isShardedOrShard());
             if (exists) {
                 settings = settings.withDatabase(database);
                 home.handler(settings);
             }
             return exists;
         });
+    }
+
+    private boolean isShardedOrShard() {
+        return isSharded() || context.locator().directory().shards().shardOf(selected.name()) >= 0;
     }
 
     boolean track(@Nullable TrackingOptions options) {
@@ -295,7 +300,12 @@ final class ConnectionRouter {
             // Each group turns tracking on before its next command. A client that listens to prefixes sends no command.
             RoutedCommand request = new RoutedCommand(
                     null, null, ReadOptions.DEFAULT, settings, options, null, context.now(), ignored -> {});
-            inOrder(() -> routes.forEach(route -> route.add(request)));
+            inOrder(() -> {
+                routes.forEach(route -> route.add(request));
+                if (isSharded()) {
+                    shards.track(request);
+                }
+            });
             if (options == null || context.home().context().machine().reportsKeys()) {
                 answer(handler -> handler.track(options), null);
             } else {
@@ -313,7 +323,12 @@ final class ConnectionRouter {
             tracking = null;
             isInTransaction = false;
             listens = false;
-            inOrder(() -> use(Groups.DEFAULT, 0));
+            RoutedCommand request = new RoutedCommand(null, null, ReadOptions.DEFAULT, settings, null, null, context.now(), ignored -> {});
+            inOrder(() -> {
+                use(Groups.DEFAULT, 0);
+                shards.reset(request);
+                shards.track(request);
+            });
         });
     }
 
@@ -330,7 +345,12 @@ final class ConnectionRouter {
     /** Ends the client's blocked command, and returns a stage that tells whether one was blocked. Thread-safe. */
     CompletionStage<Boolean> unblock(boolean withError) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        output.lock.post(() -> selected.unblock(withError).thenAccept(result::complete));
+        output.lock.post(() -> shardRoutes.used().stream()
+                .filter(GroupRoute::mayBeBlocked)
+                .findFirst()
+                .orElse(selected)
+                .unblock(withError)
+                .thenAccept(result::complete));
         return result;
     }
 
@@ -345,7 +365,7 @@ final class ConnectionRouter {
     }
 
     boolean isBlocked() {
-        return selected.mayBeBlocked();
+        return selected.mayBeBlocked() || shardRoutes.used().stream().anyMatch(GroupRoute::mayBeBlocked);
     }
 
     boolean isBusy() {
@@ -353,7 +373,7 @@ final class ConnectionRouter {
     }
 
     long highestIndexShown() {
-        return selected.seenIndex();
+        return isSharded() ? 0 : selected.seenIndex();
     }
 
     // ---- the connection
@@ -368,7 +388,8 @@ final class ConnectionRouter {
     }
 
     void inputEnded() {
-        inOrder(() -> {
+ output.lock.run(shardRoutes::inputEnded);
+ inOrder(() -> {
             homeRoute.inputEnded();
             routes.forEach(GroupRoute::inputEnded);
         });
@@ -378,10 +399,9 @@ final class ConnectionRouter {
         output.lock.run(() -> {
             output.closed();
             // The routes fail the remaining commands, which releases their memory.
-            while (!delayed.isEmpty()) {
-                delayed.remove().run();
-            }
+            gate.flush();
             homeRoute.close();
+            List.copyOf(shardRoutes.used()).forEach(GroupRoute::close);
             routes.forEach(GroupRoute::close);
         });
         flush();

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface GroupLocator {
     GroupDirectory directory();
 
+    ShardLocator shards();
+
     /** Returns a number that changes whenever {@link #endpoint} may return something else. */
     long version();
 

@@ -12,6 +12,7 @@ import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.connection.LocalGroupConnection;
 import dev.huck.raft.core.group.connection.RecordingConnection;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -36,12 +37,19 @@ final class GroupRoute {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int MAX_RETRY_FACTOR = 10;
 
+    /** A command waits this many times as long for a shard of a new cluster as for a leader. */
+    private static final int CREATION_WAIT_FACTOR = 4;
+
     private final RouteContext context;
     private final ClientOutput output;
     private final String name;
     private final ArrayDeque<RoutedCommand> held = new ArrayDeque<>();
     private final Set<GroupEndpoint> refused = new HashSet<>();
     private long id;
+
+    /** The number of the shard that the group is; -1 if the client has selected the group by its name. */
+    private int shard = -1;
+
     private @Nullable Machine prototype;
     private @Nullable Link link;
     private long seenVersion;
@@ -59,6 +67,17 @@ final class GroupRoute {
         this.output = context.output();
         this.name = name;
         this.id = id;
+    }
+
+    /** Returns a route whose commands wait until the shard has been created. */
+    static GroupRoute toShard(RouteContext context, int shard) {
+        GroupRoute route = new GroupRoute(context, ShardTable.groupOf(shard), UNRESOLVED);
+        route.shard = shard;
+        return route;
+    }
+
+    String name() {
+        return name;
     }
 
     /** Connects this route permanently to the default group's handler, and returns that connection. */
@@ -104,6 +123,10 @@ final class GroupRoute {
     }
 
     void add(RoutedCommand request) {
+        if (output.isClosed()) {
+            request.fail("ERR the client has left");
+            return;
+        }
         held.add(request);
         advance();
     }
@@ -178,7 +201,7 @@ final class GroupRoute {
             disconnect();
         }
         if (best == null) {
-            waitForGroup();
+            waitForGroup(context.locator().waitNanos());
             return null;
         }
         Link opened = new Link(best);
@@ -189,6 +212,16 @@ final class GroupRoute {
     }
 
     private @Nullable GroupRecord findGroup() {
+        if (shard >= 0) {
+            // A node that has not replayed its log may have an old table of users.
+            GroupRecord ready = context.resolver().hasReplayedLog() ? context.locator().directory().shard(shard) : null;
+            if (ready == null) {
+                waitForGroup(CREATION_WAIT_FACTOR * context.locator().waitNanos());
+            } else {
+                id = ready.id();
+            }
+            return ready;
+        }
         if (id == UNRESOLVED) {
             resolve();
             return null;
@@ -223,10 +256,10 @@ final class GroupRoute {
                 }));
     }
 
-    private void waitForGroup() {
+    private void waitForGroup(long timeoutNanos) {
         long now = context.now();
         while (!held.isEmpty()
-                && now - held.getFirst().since() > context.locator().waitNanos()) {
+                && now - held.getFirst().since() > timeoutNanos) {
             held.remove().fail("CLUSTERDOWN no replica of the group '" + name + "' can be reached; nothing was done");
         }
         if (!held.isEmpty()) {
@@ -270,6 +303,10 @@ final class GroupRoute {
             if (last.tracking != null) {
                 // No replica remembers which keys the client has cached.
                 last.push(RecordedOutput.invalidation(null), null);
+                if (!isClosing && last.resubscription != null) {
+                    held.add(last.resubscription.sentAt(context.now()));
+                    retryLater();
+                }
             }
         }
     }
@@ -310,6 +347,9 @@ final class GroupRoute {
         /** Writes invalidations, also those that arrive after tracking was turned off. */
         private TrackingOptions.InvalidationWriter invalidations = (sink, keys) -> {};
 
+        /** Turns tracking on at the next replica, for a client that listens to prefixes and may send no command. */
+        private @Nullable RoutedCommand resubscription;
+
         private ReplyMerger.@Nullable Slot lastAnswered;
         private boolean isRetiring;
         private boolean hasInputEnded;
@@ -349,6 +389,9 @@ final class GroupRoute {
                 tracking = wanted;
                 invalidations = wanted == null ? invalidations : wanted.writer();
                 sent.add(request.trackingOnly());
+                resubscription = wanted == null || wanted.prefixes().isEmpty()
+                        ? null
+                        : request.trackingOnly().answering(failed -> output.disconnect());
                 connection().track(wanted, request.settings());
             }
         }
@@ -378,7 +421,7 @@ final class GroupRoute {
                 return;
             }
             ReplyMerger.Item item = new ReplyMerger.Item(reply, connection, null);
-            if (request.slot() == null) {
+            if (request.command() == null && request.slot() == null) {
                 output.consume(item);
             } else if (isRetiring
                     && sent.isEmpty()
@@ -387,7 +430,7 @@ final class GroupRoute {
                 held.addFirst(request.sentAt(context.now()));
                 return;
             } else {
-                lastAnswered = request.slot();
+                lastAnswered = request.slot() == null ? lastAnswered : request.slot();
             }
             request.onAnswer()
                     .accept(
@@ -449,7 +492,7 @@ final class GroupRoute {
                     output.disconnect();
                 }
                 refused.add(endpoint);
-                sent.removeIf(request -> request.slot() == null);
+                sent.removeIf(request -> request.command() == null);
                 disconnect();
                 if (mayHaveRun && !sent.stream().allMatch(request -> hasFlag(request, "readonly"))) {
                     failSent();

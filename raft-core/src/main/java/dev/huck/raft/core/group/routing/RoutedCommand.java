@@ -2,6 +2,7 @@ package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.server.connection.ClientHandler;
@@ -32,6 +33,29 @@ record RoutedCommand(
         return new RoutedCommand(command, operation, options, settings, tracking, slot, since, receiver);
     }
 
+    /** Returns a request with another command, which contributes to the same reply. */
+    RoutedCommand part(Command other, Consumer<ReplyMerger.Item> receiver) {
+        return new RoutedCommand(other, null, options, settings, tracking, slot, since, receiver);
+    }
+
+    /** Like {@link #part}, for a call of the default group's handler. */
+    RoutedCommand operating(Consumer<ClientHandler> call, Consumer<ReplyMerger.Item> receiver) {
+        return new RoutedCommand(null, call, options, settings, tracking, slot, since, receiver);
+    }
+
+    /** Returns a copy with all permissions. */
+    RoutedCommand asOwner() {
+        return new RoutedCommand(command, operation, options, settings.asOwner(), tracking, slot, since, onAnswer);
+    }
+
+    void answer(RecordedOutput reply) {
+        onAnswer.accept(new ReplyMerger.Item(reply, null, null));
+    }
+
+    void answer(Consumer<Reply> respond) {
+        onAnswer.accept(ReplyMerger.Item.of(client -> respond.accept(client.replies())));
+    }
+
     /** Returns a copy whose wait for a replica begins at the given time. */
     RoutedCommand sentAt(long now) {
         return new RoutedCommand(command, operation, options, settings, tracking, slot, now, onAnswer);
@@ -43,6 +67,6 @@ record RoutedCommand(
     }
 
     void fail(String error) {
-        onAnswer.accept(new ReplyMerger.Item(RecordedOutput.error(error), null, null));
+        answer(RecordedOutput.error(error));
     }
 }

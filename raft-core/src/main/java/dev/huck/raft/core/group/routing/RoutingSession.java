@@ -75,7 +75,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
 
     @Override
     public void submit(Command command, ReadOptions options) {
-        ConnectionRouter routed = router;
+        ConnectionRouter routed = routerIfSharded();
         if (routed != null) {
             routed.submit(command, options);
         } else if (selectsAnotherGroup(command)) {
@@ -83,6 +83,16 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
         } else {
             home.submit(command, options);
         }
+    }
+
+    /** Returns the router, and starts it once this node knows that the cluster has shards. */
+    private @Nullable ConnectionRouter routerIfSharded() {
+        ConnectionRouter routed = router;
+        boolean mustStart = routed == null
+                && locator.shards().count() > 0
+                && !home.runner().isStarting()
+                && home.caller().attachment() == null;
+        return mustStart ? startRouting() : routed;
     }
 
     private boolean selectsAnotherGroup(Command command) {
@@ -235,7 +245,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
 
     @Override
     public boolean track(@Nullable TrackingOptions options) {
-        ConnectionRouter routed = router;
+        ConnectionRouter routed = routerIfSharded();
         if (routed != null) {
             return routed.track(options);
         }
@@ -256,7 +266,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
 
     @Override
     public boolean select(int database) {
-        ConnectionRouter routed = router;
+        ConnectionRouter routed = routerIfSharded();
         return routed == null ? home.select(database) : routed.selectDatabase(database);
     }
 

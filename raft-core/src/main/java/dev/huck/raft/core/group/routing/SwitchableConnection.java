@@ -78,6 +78,11 @@ final class SwitchableConnection implements ClientConnection, SingleReplyConnect
     }
 
     @Override
+    public boolean isOnClusterPort() {
+        return client.isOnClusterPort();
+    }
+
+    @Override
     public String remote() {
         return client.remote();
     }

@@ -93,6 +93,26 @@ public final class DirectoryCommands {
         return of("cancel", List.of(), List.of());
     }
 
+    /** Divides the keys among this many shards, unless the cluster has shards, keys or other groups. */
+    public static Command shards(int count) {
+        return of("shards", List.of(count), List.of());
+    }
+
+    /** Whether a command was built by {@link #shards}. */
+    public static boolean isShards(Command command) {
+        return command.is(1, "shards");
+    }
+
+    /** Records that a shard has a version of the shared state. */
+    public static Command synced(GroupRecord shard, long version) {
+        return about("synced", shard, version);
+    }
+
+    /** Records the port at which a node speaks Redis Cluster; 0 for none. */
+    public static Command clusterPort(String node, int port) {
+        return of("port", List.of(node, port), List.of());
+    }
+
     private static Command about(String change, GroupRecord group, Object... arguments) {
         return of(change, List.of(group.name(), group.id()), List.of(arguments));
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -27,7 +28,31 @@ public final class DirectoryUpdater {
      * @throws CommandException if an operator's command is refused
      */
     public static GroupDirectory apply(GroupDirectory directory, Command command) {
+        GroupDirectory changed = change(directory, command);
+        return changed.isSharded() && !changed.isSame(directory) ? countShardsPerNode(changed) : changed;
+    }
+
+    private static GroupDirectory countShardsPerNode(GroupDirectory directory) {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (GroupRecord group : directory.groups().values()) {
+            if (directory.shards().shardOf(group.name()) >= 0) {
+                group.nodes().forEach(node -> counts.merge(node, 1, Integer::sum));
+            }
+        }
+        return directory.with(directory.shards().withShardsPerNode(counts.values().stream().reduce(1, Math::max)));
+    }
+
+    private static GroupDirectory shard(GroupDirectory directory, int count) {
+        if (!directory.isSharded() && directory.isInUse()) {
+            throw new CommandException("ERR this cluster has had other groups, so it can't get shards");
+        }
+        return directory.isSharded() ? directory : directory.with(ShardTable.of(count));
+    }
+
+    private static GroupDirectory change(GroupDirectory directory, Command command) {
         return switch (command.string(1)) {
+            case "shards" -> shard(directory, (int) command.integer(2));
+            case "port" -> directory.with(directory.shards().withClusterPort(command.string(2), (int) command.integer(3)));
             case "create" -> create(directory, command);
             case "drain" -> drain(directory, command.string(2), command.is(3, "true"));
             case "rebalance" -> directory.withOperations(directory.drained(), command.is(2, "true"));
@@ -99,7 +124,14 @@ public final class DirectoryUpdater {
             throw new CommandException(notFound(command.string(NAME)));
         }
         return switch (command.string(1)) {
-            case "drop" -> directory.without(group.name());
+            case "drop" -> {
+                if (directory.shards().shardOf(group.name()) >= 0) {
+                    throw new CommandException("ERR a shard can't be dropped, because the number of shards is fixed");
+                }
+                yield directory.without(group.name());
+            }
+            case "synced" ->
+                directory.with(directory.shards().withSynced(directory.shards().shardOf(group.name()), command.integer(ARGUMENT)));
             case "abandon" -> group.isReady() ? directory : directory.without(group.name());
             case "place" -> {
                 List<String> nodes = words(command, ARGUMENT + 1);

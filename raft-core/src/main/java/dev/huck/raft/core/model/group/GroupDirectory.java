@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param drained the ids of the nodes that should have no replica
  * @param isRebalancing whether replicas should be moved until they are spread evenly
  * @param cancellations how often an operator has cancelled rebalancing and draining
+ * @param shards the groups among which the keys are divided
  */
 public record GroupDirectory(
         long nextId,
         SortedMap<String, GroupRecord> groups,
         SortedSet<String> drained,
         boolean isRebalancing,
-        long cancellations) {
+        long cancellations, ShardTable shards) {
     /** The directory of a cluster that has never had a second group. */
-    public static final GroupDirectory EMPTY = new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0);
+    public static final GroupDirectory EMPTY = new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0, ShardTable.NONE);
 
     /** The first version of the peer protocol with groups. */
     public static final int MIN_PROTOCOL = 4;
@@ -37,9 +38,23 @@ public record GroupDirectory(
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
     }
 
-    /** Whether a group has ever been created. */
+    /** Whether a group has ever been created, or is going to be created as a shard. */
     public boolean isInUse() {
-        return nextId > 1;
+        return nextId > 1 || isSharded();
+    }
+
+    public boolean isSharded() {
+        return shards.count() > 0;
+    }
+
+    /** Returns a shard's group; null unless the shard is ready to serve clients. */
+    public @Nullable GroupRecord shard(int shard) {
+        return shard < shards.count() && shards.synced().get(shard) > 0 ? groups.get(ShardTable.groupOf(shard)) : null;
+    }
+
+    /** Returns a copy in which all shards need a new copy of the shared state. */
+    public GroupDirectory withSharedStateChanged() {
+        return with(shards.changed());
     }
 
     /** Whether this is the same instance as another directory. Each change creates a new instance. */
@@ -90,20 +105,24 @@ public record GroupDirectory(
         }
         SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
         changed.put(group.name(), group.withReplicas(replicas));
-        return new GroupDirectory(next, changed, drained, isRebalancing, cancellations);
+        return new GroupDirectory(next, changed, drained, isRebalancing, cancellations, shards);
     }
 
     GroupDirectory without(String name) {
         SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
         changed.remove(name);
-        return new GroupDirectory(nextId, changed, drained, isRebalancing, cancellations);
+        return new GroupDirectory(nextId, changed, drained, isRebalancing, cancellations, shards);
     }
 
     GroupDirectory withOperations(SortedSet<String> drainedNodes, boolean rebalances) {
-        return new GroupDirectory(nextId, groups, drainedNodes, rebalances, cancellations);
+        return new GroupDirectory(nextId, groups, drainedNodes, rebalances, cancellations, shards);
     }
 
     GroupDirectory cancelled() {
-        return new GroupDirectory(nextId, groups, new TreeSet<>(), false, cancellations + 1);
+        return new GroupDirectory(nextId, groups, new TreeSet<>(), false, cancellations + 1, shards);
+    }
+
+    GroupDirectory with(ShardTable changed) {
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, changed);
     }
 }

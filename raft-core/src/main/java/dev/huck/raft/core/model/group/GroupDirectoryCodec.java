@@ -30,10 +30,38 @@ public final class GroupDirectoryCodec {
         out.writeBoolean(directory.isRebalancing());
         out.writeLong(directory.cancellations());
         writeNames(directory.drained(), out);
+ write(directory.shards(), out);
         out.writeInt(directory.groups().size());
         for (GroupRecord group : directory.groups().values()) {
             write(group, out);
         }
+    }
+
+    private static void write(ShardTable shards, DataOutput out) throws IOException {
+        out.writeLong(shards.version());
+        out.writeInt(shards.count());
+        for (long version : shards.synced()) {
+            out.writeLong(version);
+        }
+        out.writeInt(shards.shardsPerNode());
+        writeNames(shards.clusterPorts().keySet(), out);
+        for (int port : shards.clusterPorts().values()) {
+            out.writeInt(port);
+        }
+    }
+
+    private static ShardTable readShards(DataInput in) throws IOException {
+        long version = in.readLong();
+        List<Long> synced = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            synced.add(in.readLong());
+        }
+        int shardsPerNode = in.readInt();
+        SortedMap<String, Integer> ports = new TreeMap<>();
+        for (String node : readNames(in)) {
+            ports.put(node, in.readInt());
+        }
+        return new ShardTable(version, synced, shardsPerNode, ports);
     }
 
     private static void write(GroupRecord group, DataOutput out) throws IOException {
@@ -70,6 +98,7 @@ public final class GroupDirectoryCodec {
         boolean isRebalancing = in.readBoolean();
         long cancellations = in.readLong();
         SortedSet<String> drained = new TreeSet<>(readNames(in));
+ ShardTable shards = readShards(in);
         SortedMap<String, GroupRecord> groups = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             GroupRecord group = new GroupRecord(
@@ -83,7 +112,7 @@ public final class GroupDirectoryCodec {
                     readReplicas(in));
             groups.put(group.name(), group);
         }
-        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations);
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards);
     }
 
     private static List<ReplicaRecord> readReplicas(DataInput in) throws IOException {

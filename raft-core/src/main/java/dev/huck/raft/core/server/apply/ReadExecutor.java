@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
@@ -192,11 +193,20 @@ final class ReadExecutor {
         return one - other > 0 ? one : other;
     }
 
+    private boolean readsKeys(QueuedClientCommand read) {
+        CommandSpec spec = read.command == null ? null : state.machine().commands().spec(read.command);
+        return spec == null || spec.flags().contains("readonly") || !spec.keySpecs().isEmpty();
+    }
+
     private void runRead(QueuedClientCommand read, ReplySink sink, @Nullable QueuedClientCommand before) {
         ReplyQueue replies = read.replies;
         state.observer().begin(true);
         if (maySeeLaterWrite(read, before)) {
             replies.guard().refuse(sink, LATER_WRITE_VISIBLE);
+            return;
+        }
+        if (state.isSharded() && readsKeys(read)) {
+            replies.guard().refuse(sink, ReplicatedState.SHARDED_ERROR);
             return;
         }
         replies.lastReadTimedOut = false;

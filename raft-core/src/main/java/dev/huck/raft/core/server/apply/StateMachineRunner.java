@@ -492,6 +492,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return readBarrier.passWithin(timeoutNanos);
     }
 
+    /** Whether the state machine is in service and has the state of the published directory. State machine thread only. */
+    public boolean isStateCurrent() {
+        return state.outOfServiceError() == null && directory.get().isSame(state.clients().groups().get());
+    }
+
     /** Returns the directory of groups. Thread-safe. */
     public PublishedGroupDirectory directory() {
         return directory;

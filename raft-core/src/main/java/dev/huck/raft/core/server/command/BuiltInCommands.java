@@ -171,8 +171,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     @Override
     public boolean submit(ClientHandler client, Command command) {
         try {
-            if (isStandalone) {
-                RedisClusterCommands.refuseAsStandalone(command);
+            if (isStandalone && !client.isOnClusterPort()) {
+ RedisClusterCommands.refuseAsStandalone(command);
             }
             BuiltInCommandHandler handler = commands.find(command);
             if (handler == null) {

@@ -1,6 +1,8 @@
 package dev.huck.raft.core.server.command;
 
 import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.core.model.entry.SessionTag;
@@ -13,8 +15,8 @@ final class ClientSessionCommands {
     static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.container("raft|session", "Makes commands that a client repeats take effect only once.");
         table.add(
-                CommandSpec.of("raft|session|open", Arity.arity(2)).help("Opens a session; returns its id."),
-                ClientHandler::write);
+                CommandSpec.of("raft|session|open", Arity.arity(2, 3)).help("Opens a session; returns its id."),
+                ClientSessionCommands::open);
         table.add(
                 CommandSpec.of("raft|session|do", Arity.atLeast(6))
                         .check(SessionTag::parse)
@@ -33,5 +35,13 @@ final class ClientSessionCommands {
                         .check(command -> command.integer(2))
                         .help("Closes a session; returns 1 if it existed.", "id"),
                 ClientHandler::write);
+    }
+
+    /** A node opens a session in all shards under one id, which it passes as a further argument. */
+    private static void open(ClientHandler client, Command command) {
+        if (command.count() == 3 && !client.context().group().isShard()) {
+            throw new CommandException("ERR wrong number of arguments for 'raft|session|open' command");
+        }
+        client.write(command);
     }
 }

@@ -7,12 +7,13 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.ClientHandler;
-import dev.huck.raft.core.server.machine.HashSlot;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -52,7 +53,7 @@ final class RedisClusterCommands {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.group("cluster");
         table.container("cluster", "Tells clients of Redis Cluster which node leads.");
-        add(table, "info", "Returns whether a node leads, and how many there are.", this::info);
+        addTopology(table, "info", "Returns whether a node leads, and how many there are.", false, this::info, ShardTopology::info);
         add(
                 table,
                 "links",
@@ -68,13 +69,9 @@ final class RedisClusterCommands {
                 "myshardid",
                 "Returns the id of the only shard, which is the cluster's id.",
                 view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)));
-        addWithHealth(table, "nodes", "Returns the members, one a line.", view -> reply -> reply.verbatim(nodes(view)));
-        addWithHealth(table, "shards", "Returns the members and their roles.", view -> reply -> shards(view, reply));
-        add(
-                table,
-                "slots",
-                "Returns which node has the slots: the leader has all.",
-                view -> reply -> slots(view, reply));
+        addTopology(table, "nodes", "Returns the members, one a line.", true, view -> reply -> reply.verbatim(nodes(view)), ShardTopology::nodes);
+        addTopology(table, "shards", "Returns the members and their roles.", true, view -> reply -> shards(view, reply), ShardTopology::shards);
+        addTopology(table, "slots", "Returns which node leads which slots.", false, view -> reply -> slots(view, reply), ShardTopology::slots);
         table.add(
                 CommandSpec.of("cluster|keyslot", Arity.arity(2), "loading", "stale")
                         .help("Returns a key's slot.", "key"),
@@ -95,7 +92,8 @@ final class RedisClusterCommands {
         table.add(
                 CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
                         .help("Returns whether this node is the master, which means that it leads."),
-                BuiltInCommandHandler.answer((command, reply) -> role(topology.view(), reply)));
+                (client, command) -> client.answer(
+                        reply -> role(topology.view(), isStandalone || client.context().group().isSharded(), reply), command));
     }
 
     private static CommandSpec ignored(String name, String... flags) {
@@ -117,15 +115,28 @@ final class RedisClusterCommands {
                 .accept(reply)));
     }
 
-    private void addWithHealth(
+    /** @param showsHealth whether the members are polled first */
+    private void addTopology(
             CommandRegistry.Builder<BuiltInCommandHandler> table,
             String name,
             String help,
-            TopologyReplyWriter answer) {
-        table.add(
-                spec(name, help),
-                (client, command) -> client.answerLater(
-                        () -> topology.pollMembers().thenApply(known -> answer.of(topology.view())), command));
+            boolean showsHealth,
+            TopologyReplyWriter withoutShards,
+            BiConsumer<ShardTopology, Reply> withShards) {
+        table.add(spec(name, help), (client, command) -> {
+            Consumer<Reply> respond = reply -> {
+                if (client.context().group().isSharded()) {
+                    withShards.accept(new ShardTopology(topology.view(), client.runner().directory().get()), reply);
+                } else {
+                    withoutShards.of(topology.view()).accept(reply);
+                }
+            };
+            if (showsHealth) {
+                client.answerLater(() -> topology.pollMembers().thenApply(known -> respond), command);
+            } else {
+                client.answer(respond, command);
+            }
+        });
     }
 
     private static CommandSpec spec(String name, String help) {
@@ -218,9 +229,9 @@ final class RedisClusterCommands {
         reply.text(value);
     }
 
-    private void role(TopologyView view, Reply reply) {
-        if (view.leads() || isStandalone) {
-            List<TopologyNode> replicas = isStandalone ? List.of() : view.replicas();
+    private static void role(TopologyView view, boolean isAlwaysMaster, Reply reply) {
+        if (view.leads() || isAlwaysMaster) {
+            List<TopologyNode> replicas = isAlwaysMaster ? List.of() : view.replicas();
             reply.array(3);
             reply.text("master");
             reply.integer(view.status.appliedIndex());

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.core.server.machine.HashSlot;
+import dev.huck.raft.api.internal.HashSlot;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;

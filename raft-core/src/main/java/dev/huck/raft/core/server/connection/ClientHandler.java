@@ -201,6 +201,16 @@ public final class ClientHandler
                 || (known != null && known.counts().monitors());
     }
 
+    /** Whether the client has connected to the port that speaks Redis Cluster. Thread-safe. */
+    public boolean isOnClusterPort() {
+        return connection.isOnClusterPort();
+    }
+
+    /** Shows a command that a shard runs for this client to this node's {@code MONITOR} clients. */
+    public void monitor(Command command) {
+        calls.monitor(command, CommandLookup.NOT_FOUND, 0);
+    }
+
     /** Returns the state machine's view of the client. */
     public Caller caller() {
         return caller;

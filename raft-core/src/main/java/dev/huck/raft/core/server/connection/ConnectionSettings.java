@@ -23,6 +23,12 @@ public record ConnectionSettings(
         boolean isNoTouch,
         boolean isCacheable,
         ReadOptions reads) {
+    /** Returns a copy with all permissions, for the commands that a node adds to those of its client. */
+    public ConnectionSettings asOwner() {
+        ConnectionPrincipal.Login owner = login == null ? null : new ConnectionPrincipal.Login(login.user(), true, true);
+        return new ConnectionSettings(owner, name, protocol, database, isNoTouch, isCacheable, reads);
+    }
+
     public ConnectionSettings withDatabase(int selected) {
         return new ConnectionSettings(login, name, protocol, selected, isNoTouch, isCacheable, reads);
     }

@@ -20,6 +20,16 @@ public interface GroupContext {
         return Groups.DEFAULT;
     }
 
+    /** Whether the server's group is the default group of a cluster with shards. */
+    default boolean isSharded() {
+        return false;
+    }
+
+    /** Whether the server's group is a shard. */
+    default boolean isShard() {
+        return false;
+    }
+
     /** Returns the default group's authenticator, whose users apply in all groups; null in the default group. */
     default @Nullable Authenticator sharedAuthenticator() {
         return null;

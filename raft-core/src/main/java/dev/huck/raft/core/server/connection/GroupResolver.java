@@ -43,7 +43,8 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
         });
     }
 
-    private boolean hasReplayedLog() {
+    /** Whether this node's directory and users are at least as new as they were when the node last stopped. */
+    public boolean hasReplayedLog() {
         return runner.versionInUse() > 0;
     }
 }

@@ -1,6 +1,9 @@
 package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Sharding;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.DirectoryUpdater;
 import dev.huck.raft.core.model.group.GroupDirectory;
@@ -18,9 +21,18 @@ public final class AppliedGroupDirectory {
     }
 
     /** Applies a command of {@link DirectoryCommands}, and returns its reply. */
-    long apply(Command command) {
+    long apply(Command command, Machine machine) {
+        Sharding sharding = machine.sharding();
+        if (DirectoryCommands.isShards(command) && !directory.isSharded() && (sharding == null || sharding.hasKeys())) {
+            throw new CommandException("ERR this cluster has keys and no shards, and only an empty cluster can get shards");
+        }
         GroupDirectory before = directory;
         directory = DirectoryUpdater.apply(before, command);
         return DirectoryUpdater.reply(before, command);
+    }
+
+    /** Records that the shards need a new copy of the shared state. */
+    void sharedStateChanged() {
+        directory = directory.withSharedStateChanged();
     }
 }

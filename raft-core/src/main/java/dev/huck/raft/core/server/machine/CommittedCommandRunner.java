@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
@@ -65,7 +66,11 @@ public final class CommittedCommandRunner {
         try {
             if (call.tag() == null && !call.isEngineCommand()) {
                 context.allowBlocking(state.allSupportBlocking());
-                executor.run(state.machine(), call.command(), context, routed, guard);
+                if (state.isSharded()) {
+                    runShared(call.command(), context, routed, guard);
+                } else {
+                    executor.run(state.machine(), call.command(), context, routed, guard);
+                }
             } else {
                 context.allowBlocking(false);
                 engineCommands.run(call, state, context, guard);
@@ -80,6 +85,22 @@ public final class CommittedCommandRunner {
             guard.replace("BUSY too many commands wait for others; nothing was done, try again");
         }
         return end(call.command(), context, guard);
+    }
+
+    /** Runs a write in the default group of a cluster with shards. */
+    private void runShared(
+            Command command, AppliedWriteContext context, @Nullable Responder<Object> routed, ExactlyOneReplyGuard guard)
+            throws StateMachineFault {
+        Sharding sharding = state.machine().sharding();
+        if (sharding == null || !sharding.isShared(command)) {
+            guard.refuse(ReplicatedState.SHARDED_ERROR);
+            return;
+        }
+        boolean changes = sharding.changesSharedState(command);
+        executor.run(state.machine(), command, context, routed, guard);
+        if (changes) {
+            state.clients().groups().sharedStateChanged();
+        }
     }
 
     /**

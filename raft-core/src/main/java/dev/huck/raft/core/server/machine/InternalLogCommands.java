@@ -148,6 +148,10 @@ public final class InternalLogCommands {
             throws StateMachineFault {
         SessionTag tag = call.tag();
         SessionLimits bounds = state.configuration().settings().sessions();
+        if (tag != null && state.isSharded()) {
+            reply.refuse(ReplicatedState.SHARDED_ERROR);
+            return;
+        }
         if (tag != null) {
             runInSession(tag, call.command(), state, bounds, context, reply);
             return;
@@ -172,7 +176,7 @@ public final class InternalLogCommands {
             } else if (isUserChange(command)) {
                 users(command, state, reply);
             } else if (DirectoryCommands.includes(command)) {
-                reply.integer(state.clients().groups().apply(command));
+                reply.integer(state.clients().groups().apply(command, state.machine()));
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {
@@ -264,7 +268,7 @@ public final class InternalLogCommands {
     private static void openOrCloseSession(
             Command command, SessionTable sessions, SessionLimits bounds, long now, Reply reply) {
         if (isOpen(command)) {
-            reply.integer(sessions.open(now, bounds));
+            reply.integer(sessions.open(command.count() == 3 ? command.integer(2) : now, now, bounds));
         } else if (isClose(command)) {
             reply.integer(sessions.close(command.integer(2), now, bounds) ? 1 : 0);
         } else {
@@ -273,7 +277,7 @@ public final class InternalLogCommands {
     }
 
     private static boolean isOpen(Command command) {
-        return command.count() == 2 && command.is(0, "session") && command.is(1, "open");
+        return (command.count() == 2 || command.count() == 3) && command.is(0, "session") && command.is(1, "open");
     }
 
     private static boolean isClose(Command command) {

@@ -32,6 +32,10 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** The old state is released before a snapshot of this size is restored, as the heap may not hold both states. */
     private static final long LARGE_SNAPSHOT_BYTES = 8L << 20;
 
+    /** The reply to a command with keys that a node has sent to the default group before it knew of the shards. */
+    public static final String SHARDED_ERROR =
+            "LOADING this node has only just learned that the cluster has shards; nothing was done, try again";
+
     private final MachineSource machines;
     private final SnapshotStore snapshots;
     private final CurrentReadContext readPoint;
@@ -202,6 +206,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Returns the replicated numbers of pub/sub subscribers. */
     public SubscriberCountTable subscriberCounts() {
         return clients.subscriberCounts();
+    }
+
+    /** Whether this is the default group of a cluster with shards, which must neither have nor read keys. */
+    public boolean isSharded() {
+        return clients.groups().get().isSharded();
     }
 
     /** Returns the replicated ACL users. */

@@ -73,6 +73,7 @@ public final class SubscriptionRegistry implements SubscriberCounts {
     private int publishedInEntry;
 
     private Consumer<SubscriptionKey> onCountChanged = key -> {};
+ private Consumer<PublishedMessage> onPublished = message -> {};
 
     public SubscriptionRegistry() {
         for (SubscriptionType kind : SubscriptionType.values()) {
@@ -141,6 +142,12 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         }
         deliveredInEntry = publishedInEntry;
         send(message);
+        onPublished.accept(message);
+    }
+
+    /** Sets the receiver of every message that a committed command publishes. */
+    public void onPublished(Consumer<PublishedMessage> receiver) {
+        onPublished = receiver;
     }
 
     private void send(PublishedMessage message) {

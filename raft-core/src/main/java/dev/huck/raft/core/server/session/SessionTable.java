@@ -62,12 +62,18 @@ public final class SessionTable {
      * @return the new session's id
      */
     public long open(long now, SessionLimits limits) {
+        return open(now, now, limits);
+    }
+
+    /** Opens a session with the given id, which it has in all shards, unless that session is open. Returns the id. */
+    public long open(long id, long now, SessionLimits limits) {
         expire(now, limits);
-        ClientSession opened = new ClientSession(now, now);
-        sessions.put(now, opened);
-        bytes += opened.cost();
+        ClientSession opened = new ClientSession(id, now);
+        if (sessions.putIfAbsent(id, opened) == null) {
+            bytes += opened.cost();
+        }
         evict(limits);
-        return now;
+        return id;
     }
 
     /**

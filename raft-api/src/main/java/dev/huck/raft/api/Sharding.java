@@ -1,0 +1,53 @@
+package dev.huck.raft.api;
+
+/**
+ * What a state machine with Redis's commands provides so that it can be sharded; see {@link Options.Builder#shards}. Each
+ * shard is a group with its own instance of the state machine, and gets the commands whose {@linkplain KeySpec keys} are in
+ * its hash slots. The default group has no keys. It holds the shared state, such as settings and scripts, which the node
+ * copies to every shard.
+ *
+ * <p>The cursors that {@code SCAN} returns in a shard must be multiples of the number of shards, rounded up to a power of
+ * two.
+ */
+public interface Sharding {
+    /**
+     * Whether the state has keys, so that the cluster can't be given shards. Called on the state machine's thread.
+     *
+     * @return the same on every node
+     */
+    boolean hasKeys();
+
+    /**
+     * Whether a write changes the shared state, and so runs in the default group. May be called on any thread.
+     *
+     * @param command any command
+     * @return false for a command with keys
+     */
+    boolean isShared(Command command);
+
+    /**
+     * Whether the shards need a new copy of the shared state after a write. Called on the state machine's thread.
+     *
+     * @param command a write for which {@link #isShared} is true, and which is about to run
+     * @return the same on every node; true is always correct
+     */
+    boolean changesSharedState(Command command);
+
+    /**
+     * Returns the write that gives a shard this instance's shared state. Called on the state machine's thread.
+     *
+     * @param shard the shard's number, from 0
+     * @param shards the number of shards
+     * @param shardsPerNode the most shards that one node has, among which a node's memory is divided
+     * @return the write, which may be repeated
+     */
+    Command sharedState(int shard, int shards, int shardsPerNode);
+
+    /**
+     * Refuses a command that could use keys outside the slot of its declared keys. May be called on any thread.
+     *
+     * @param command any command
+     * @throws CommandException if shards can't run the command
+     */
+    void check(Command command);
+}

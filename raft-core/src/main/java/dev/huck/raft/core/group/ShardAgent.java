@@ -1,0 +1,83 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Sharding;
+import dev.huck.raft.core.group.placement.BackgroundStep;
+import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ShardTable;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Connects a replica of a shard to the default group. While the replica leads, it copies the shared state to the shard, and
+ * passes the shard's messages on to the default group, where the subscribers are. Used on the thread for groups.
+ */
+final class ShardAgent {
+    private final RunningReplica home;
+    private final RunningReplica replica;
+    private final DirectoryClient directory;
+    private final BackgroundStep copy;
+    private final LocalClient publisher;
+
+    ShardAgent(RunningReplica home, RunningReplica replica, DirectoryClient directory, Runnable wake) {
+        this.home = home;
+        this.replica = replica;
+        this.directory = directory;
+        this.copy = new BackgroundStep(directory, wake);
+        this.publisher = LocalClient.forwarding(home.context(), home.runner());
+        publisher.waitForLeaders();
+        replica.runner().execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
+        replica.stopped().whenComplete((stopped, failure) -> publisher.close());
+    }
+
+    /** Runs on the shard's state machine thread. Like all messages, these may be lost, as at a change of leader. */
+    private void publish(AppliedWriteContext.PublishedMessage message) {
+        if (replica.context().replicator().isLeader()) {
+            publisher.write(InternalLogCommands.publish(message.channel(), message.content(), message.isSharded()));
+        }
+    }
+
+    void reconcile(GroupDirectory current, GroupRecord group, int shard) {
+        long term = replica.context().replicator().leaderTerm();
+        if (term != 0 && group.isReady() && current.shards().synced().get(shard) < current.shards().version() && copy.isIdle()) {
+            copy.start(directory
+                    .read()
+                    .thenCompose(latest -> copySharedState(shard, term))
+                    .thenCompose(version -> directory.write(DirectoryCommands.synced(group, version))));
+        }
+    }
+
+    /**
+     * Writes the shared state to the shard, and returns its version. The state is read after the term has begun, and is written
+     * only in that term, so no copy replaces a newer one.
+     */
+    private CompletionStage<Long> copySharedState(int shard, long term) {
+        CompletableFuture<Long> copied = new CompletableFuture<>();
+        home.runner().execute(() -> {
+            ShardTable shards = directory.current().shards();
+            Sharding sharding = home.context().machine().sharding();
+            if (sharding == null || !home.runner().isStateCurrent()) {
+                copied.completeExceptionally(new HuckException.Busy("BUSY the default group's state is being rebuilt"));
+                return;
+            }
+            Client client = LocalClient.fenced(replica.context(), replica.runner(), term);
+            client.send(sharding.sharedState(shard, shards.count(), shards.shardsPerNode())).thenAccept(result -> {
+                client.close();
+                if (result instanceof Result.Error error) {
+                    copied.completeExceptionally(new HuckException.Busy(error.message()));
+                } else {
+                    copied.complete(shards.version());
+                }
+            });
+        });
+        return copied;
+    }
+}

@@ -1,0 +1,161 @@
+package dev.huck.raft.core.group.routing;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One client's routes to the shards and to the default group. Guarded by the {@link RouterLock}. */
+final class ShardRoutes {
+    /** A command for one group, as a part of a client's command. */
+    record Part(GroupRoute route, Command command) {}
+
+    final RouteContext context;
+    final GroupRoute home;
+    final CommandGate gate;
+    final boolean isClusterPort;
+
+    private final ShardLocator locator;
+    private final Map<Integer, GroupRoute> routes = new ConcurrentSkipListMap<>();
+    private boolean hasInputEnded;
+    private int unanswered;
+    private @Nullable Runnable whenAnswered;
+
+    ShardRoutes(RouteContext context, GroupRoute home, CommandGate gate) {
+        this.context = context;
+        this.home = home;
+        this.gate = gate;
+        this.isClusterPort = context.home().isOnClusterPort();
+        this.locator = context.locator().shards();
+    }
+
+    int count() {
+        return locator.count();
+    }
+
+    GroupRoute route(int shard) {
+        GroupRoute route = routes.get(shard);
+        if (route == null) {
+            route = GroupRoute.toShard(context, shard);
+            routes.put(shard, route);
+            if (hasInputEnded) {
+                route.inputEnded();
+            }
+        }
+        return route;
+    }
+
+    /** Returns the route for a slot, or for a command without keys. */
+    GroupRoute routeOf(int slot) {
+        return route(slot >= 0 ? HashSlot.shardOf(slot, count()) : covered().stream().findFirst().orElse(0));
+    }
+
+    /** Returns the routes that the client has used. Thread-safe. */
+    Collection<GroupRoute> used() {
+        return routes.values();
+    }
+
+    List<Integer> all() {
+        return IntStream.range(0, count()).boxed().toList();
+    }
+
+    /** Returns the shards that a command without keys covers. A cluster client sends such a command to every node. */
+    List<Integer> covered() {
+        return isClusterPort ? all().stream().filter(locator::leads).toList() : all();
+    }
+
+    /** Returns the error that sends a cluster client to the slot's leader; null if this node serves the slot. */
+    @Nullable
+    String redirect(int slot) {
+        String address = isClusterPort && slot >= 0 ? locator.redirect(HashSlot.shardOf(slot, count())) : null;
+        return address == null ? null : "MOVED " + slot + " " + address;
+    }
+
+    void inputEnded() {
+        hasInputEnded = true;
+        routes.values().forEach(GroupRoute::inputEnded);
+    }
+
+    void send(GroupRoute route, RoutedCommand request) {
+        unanswered++;
+        route.add(request.answering(reply -> {
+            request.onAnswer().accept(reply);
+            Runnable waiting = --unanswered == 0 ? whenAnswered : null;
+            if (waiting != null) {
+                whenAnswered = null;
+                gate.open(waiting);
+            }
+        }));
+    }
+
+    /** Sends a command of the router, which needs no permission and whose reply is discarded. */
+    void sendUnseen(GroupRoute route, RoutedCommand request, Command command) {
+        send(route, request.asOwner().part(command, context.output()::consume));
+    }
+
+    /** Runs a task, before any later command, once the shards have answered all earlier commands. */
+    void afterEarlierCommands(Runnable task) {
+        if (unanswered == 0) {
+            task.run();
+        } else {
+            gate.close();
+            whenAnswered = task;
+        }
+    }
+
+    List<Part> parts(List<Integer> shards, Command command) {
+        return shards.stream().map(shard -> new Part(route(shard), command)).toList();
+    }
+
+    /** Sends the parts, and passes on their replies, in the same order, once all have arrived. */
+    void gather(RoutedCommand request, List<Part> parts, Consumer<List<RecordedOutput>> then) {
+        Map<Integer, RecordedOutput> replies = new TreeMap<>();
+        if (parts.isEmpty()) {
+            then.accept(List.of());
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            int number = i;
+            send(parts.get(i).route(), request.part(parts.get(i).command(), reply -> {
+                context.output().consume(reply);
+                replies.put(number, reply.output());
+                if (replies.size() == parts.size()) {
+                    then.accept(List.copyOf(replies.values()));
+                }
+            }));
+        }
+    }
+
+    /**
+     * Sends the parts, and answers with the merged results, or with an error if a part has failed.
+     *
+     * @param isWrite whether a part that succeeds has an effect, so that a partial failure has an unknown outcome
+     */
+    void merge(RoutedCommand request, List<Part> parts, boolean isWrite, BiConsumer<List<Result>, Reply> respond) {
+        gather(request, parts, replies -> {
+            List<String> errors = replies.stream().map(reply -> ReplyCodec.errorOf(reply.bytes())).filter(Objects::nonNull).toList();
+            String unknown = errors.stream().filter(error -> error.startsWith("UNKNOWN ")).findAny().orElse(null);
+            if (errors.isEmpty()) {
+                List<Result> results = replies.stream().map(RecordedOutput::decode).toList();
+                request.answer(reply -> respond.accept(results, reply));
+            } else if (unknown != null) {
+                request.fail(unknown);
+            } else if (isWrite && errors.size() < replies.size()) {
+                request.fail("UNKNOWN the command has taken effect in some shards only: " + errors.get(0));
+            } else {
+                request.fail(errors.get(0));
+            }
+        });
+    }
+}

@@ -1,0 +1,130 @@
+package dev.huck.raft.core.group.routing;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's transaction in a cluster with shards. The shard is not known before the first key, so the default group's handler
+ * checks and acknowledges the queued commands, and {@code EXEC} sends them all to the shard.
+ */
+final class ShardedTransaction {
+    private static final Command MULTI = Command.of("multi");
+    private static final Command UNWATCH = Command.of("unwatch");
+
+    /** The commands since {@code MULTI}. */
+    private static final class QueuedCommands {
+        final List<Command> commands = new ArrayList<>();
+        int slot = CommandSlots.NONE;
+        boolean isAborted;
+    }
+
+    private final ShardRoutes routes;
+    private @Nullable QueuedCommands queued;
+    private int watchedSlot = CommandSlots.NONE;
+    private @Nullable GroupRoute watched;
+
+    /** Whether a {@code WATCH} has failed, so that {@code EXEC} must do nothing. */
+    private boolean hasWatchFailed;
+
+    ShardedTransaction(ShardRoutes routes) {
+        this.routes = routes;
+    }
+
+    boolean isOpen() {
+        return queued != null;
+    }
+
+    void multi(RoutedCommand request) {
+        queued = new QueuedCommands();
+        routes.home.add(request);
+    }
+
+    /** @param slot the slot of the keys, which is valid for this node */
+    void watch(RoutedCommand request, int slot) {
+        watchedSlot = CommandSlots.join(watchedSlot, slot);
+        if (watchedSlot == CommandSlots.SEVERAL) {
+            request.fail(HashSlot.CROSS_SLOT_ERROR);
+            return;
+        }
+        GroupRoute route = routes.routeOf(slot);
+        watched = route;
+        routes.send(route, request.answering(reply -> {
+            hasWatchFailed |= route.equals(watched) && ReplyCodec.errorOf(reply.output().bytes()) != null;
+            request.onAnswer().accept(reply);
+        }));
+    }
+
+    /** Forgets the queued commands and the watched keys. The default group's handler is told separately. */
+    void discard(RoutedCommand request) {
+        if (watched != null) {
+            routes.sendUnseen(watched, request, UNWATCH);
+        }
+        clear();
+    }
+
+    private void clear() {
+        queued = null;
+        watched = null;
+        watchedSlot = CommandSlots.NONE;
+        hasWatchFailed = false;
+    }
+
+    /** Refuses a command instead of queueing it, which aborts the transaction. */
+    void refuse(RoutedCommand request, String error) {
+        Objects.requireNonNull(queued).isAborted = true;
+        request.fail(error);
+    }
+
+    void queue(RoutedCommand request, Command command, int slot) {
+        QueuedCommands transaction = Objects.requireNonNull(queued);
+        transaction.slot = CommandSlots.join(transaction.slot, slot);
+        ByteBuffer copy = ByteBuffer.allocate(command.encodedLength());
+        command.encode(copy);
+        routes.home.add(request.answering(reply -> {
+            transaction.isAborted |= ReplyCodec.errorOf(reply.output().bytes()) != null;
+            if (transaction.isAborted) {
+                transaction.commands.clear();
+            } else {
+                transaction.commands.add(Command.decode(copy.flip()));
+            }
+            request.onAnswer().accept(reply);
+        }));
+    }
+
+    /** Waits until the default group's handler has checked all queued commands. */
+    void exec(RoutedCommand request) {
+        QueuedCommands transaction = Objects.requireNonNull(queued);
+        routes.gate.close();
+        routes.home.add(request.operating(handler -> handler.caller().attach(null), ended -> {
+            routes.context.output().consume(ended);
+            routes.gate.open(() -> run(transaction, request.sentAt(routes.context.now())));
+        }));
+    }
+
+    private void run(QueuedCommands transaction, RoutedCommand exec) {
+        int slot = CommandSlots.join(transaction.slot, watchedSlot);
+        if (transaction.isAborted || slot == CommandSlots.SEVERAL) {
+            exec.fail(
+                    transaction.isAborted
+                            ? "EXECABORT Transaction discarded because of previous errors."
+                            : HashSlot.CROSS_SLOT_ERROR);
+            discard(exec);
+        } else if (hasWatchFailed) {
+            exec.answer(Reply::nilArray);
+            discard(exec);
+        } else {
+            GroupRoute route = routes.routeOf(slot);
+            routes.send(route, exec.part(MULTI, routes.context.output()::consume));
+            transaction.commands.forEach(command -> routes.send(route, exec.part(command, routes.context.output()::consume)));
+            routes.send(route, exec);
+            clear();
+        }
+    }
+}

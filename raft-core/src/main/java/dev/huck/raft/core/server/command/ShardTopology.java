@@ -1,0 +1,142 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Describes a cluster with shards to Redis Cluster clients. Each node appears once, as the master of the shards that it led
+ * last, and without replicas: clients keep one role for each address. A failover thus looks like a resharding.
+ */
+final class ShardTopology {
+    private static final String NOT_READY = "CLUSTERDOWN the shards are being created; try again";
+
+    /**
+     * A node as cluster clients see it.
+     *
+     * @param port its cluster port, or else its usual port, which serves all slots
+     * @param ranges the first and last slot of each of its ranges
+     * @param epoch differs between nodes, as tools expect
+     */
+    private record Master(TopologyNode node, int port, List<int[]> ranges, int epoch) {}
+
+    private final List<Master> masters = new ArrayList<>();
+    private int assignedSlots;
+
+    ShardTopology(TopologyView view, GroupDirectory directory) {
+        int shards = directory.shards().count();
+        List<MemberInfo> members = view.status.members();
+        for (int i = 0; i < members.size(); i++) {
+            TopologyNode node = view.nodes.get(i);
+            int port = directory.shards().clusterPorts().getOrDefault(members.get(i).id(), node.port());
+            masters.add(new Master(node, port, new ArrayList<>(), i + 1));
+        }
+        List<String> ids = members.stream().map(MemberInfo::id).toList();
+        for (int shard = 0; shard < shards; shard++) {
+            GroupRecord group = directory.shard(shard);
+            int leader = group == null ? -1 : ids.indexOf(group.leader().node());
+            if (leader >= 0) {
+                assign(masters.get(leader).ranges(), HashSlot.firstOf(shard, shards), HashSlot.firstOf(shard + 1, shards) - 1);
+            }
+        }
+    }
+
+    private void assign(List<int[]> ranges, int first, int last) {
+        assignedSlots += last - first + 1;
+        if (!ranges.isEmpty() && ranges.get(ranges.size() - 1)[1] == first - 1) {
+            ranges.get(ranges.size() - 1)[1] = last;
+        } else {
+            ranges.add(new int[] {first, last});
+        }
+    }
+
+    /** Clients reject a topology with gaps. */
+    private void requireAllSlots() {
+        if (assignedSlots < HashSlot.COUNT) {
+            throw new CommandException(NOT_READY);
+        }
+    }
+
+    void info(Reply reply) {
+        int epoch = masters.stream().filter(master -> master.node().isSelf()).mapToInt(Master::epoch).sum();
+        reply.verbatim("cluster_state:" + (assignedSlots == HashSlot.COUNT ? "ok" : "fail")
+                + "\r\ncluster_slots_assigned:" + assignedSlots
+                + "\r\ncluster_slots_ok:" + assignedSlots
+                + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:0"
+                + "\r\ncluster_known_nodes:" + masters.size()
+                + "\r\ncluster_size:" + masters.stream().filter(master -> !master.ranges().isEmpty()).count()
+                + "\r\ncluster_current_epoch:" + masters.size()
+                + "\r\ncluster_my_epoch:" + epoch
+                + "\r\n");
+    }
+
+    void nodes(Reply reply) {
+        requireAllSlots();
+        StringBuilder lines = new StringBuilder();
+        for (Master master : masters) {
+            TopologyNode node = master.node();
+            lines.append(node.id()).append(' ').append(node.host()).append(':').append(master.port());
+            lines.append('@').append(node.port()).append(node.isSelf() ? " myself,master" : " master");
+            lines.append(hasFailed(master) ? ",fail" : "").append(" - 0 0 ").append(master.epoch());
+            lines.append(hasFailed(master) ? " disconnected" : " connected");
+            master.ranges().forEach(range -> lines.append(' ').append(range[0]).append('-').append(range[1]));
+            lines.append('\n');
+        }
+        reply.verbatim(lines.toString());
+    }
+
+    /** A silent node keeps its slots until its shards have new leaders, so that the topology has no gaps. */
+    private static boolean hasFailed(Master master) {
+        return master.node().isSilent() && master.ranges().isEmpty();
+    }
+
+    void slots(Reply reply) {
+        requireAllSlots();
+        SortedMap<Integer, Consumer<Reply>> ranges = new TreeMap<>();
+        for (Master master : masters) {
+            for (int[] range : master.ranges()) {
+                ranges.put(range[0], out -> {
+                    out.array(3);
+                    out.integer(range[0]);
+                    out.integer(range[1]);
+                    out.value(List.of(master.node().host(), master.port(), master.node().id(), Map.of()));
+                });
+            }
+        }
+        reply.array(ranges.size());
+        ranges.values().forEach(range -> range.accept(reply));
+    }
+
+    void shards(Reply reply) {
+        requireAllSlots();
+        reply.array(masters.size());
+        for (Master master : masters) {
+            Map<String, Object> node = new LinkedHashMap<>();
+            node.put("id", master.node().id());
+            node.put("port", master.port());
+            node.put("ip", master.node().host());
+            node.put("endpoint", master.node().host());
+            node.put("role", "master");
+            node.put("replication-offset", master.node().applied());
+            node.put("health", hasFailed(master) ? "fail" : "online");
+            reply.map(2);
+            reply.text("slots");
+            reply.value(master.ranges().stream().flatMapToInt(Arrays::stream).toArray());
+            reply.text("nodes");
+            reply.value(List.of(node));
+        }
+    }
+}
