@@ -1,18 +1,12 @@
 package dev.huck.engine.ratis;
 
 import java.util.stream.StreamSupport;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.rpc.RpcFactory;
-import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -23,31 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Replicates to one follower if the state is on disk. Ratis's own appender sends the latest snapshot, which is usually
  * a marker. This appender asks for a snapshot with data, and sends only heartbeats until that snapshot exists.
  */
-final class DiskStateLogAppender extends GrpcLogAppender {
+final class DiskStateLogAppender extends RatisLogAppender {
     private final OnDemandSnapshots snapshots;
     private volatile boolean isAwaitingSnapshot;
 
-    /** Ratis's gRPC transport with this appender for states on disk. Ratis creates an instance from the class's name. */
-    static final class Rpc implements RpcType {
-        @Override
-        public String name() {
-            return Rpc.class.getName();
-        }
-
-        @Override
-        public RpcFactory newFactory(Parameters parameters) {
-            return new GrpcFactory(parameters) {
-                @Override
-                public LogAppender newLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
-                    return ((RatisStateMachineAdapter) server.getStateMachine()).isOnDisk()
-                            ? new DiskStateLogAppender(server, leader, follower)
-                            : super.newLogAppender(server, leader, follower);
-                }
-            };
-        }
-    }
-
-    private DiskStateLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
+    DiskStateLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
         this.snapshots = ((RatisStateMachineAdapter) server.getStateMachine()).onDemandSnapshots();
     }

@@ -15,7 +15,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -27,7 +31,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -86,6 +92,39 @@ final class RatisDivision {
     /** Whether Ratis has closed the division, as it does when a node that is no member misses its leader. */
     boolean hasLeftCluster() {
         return group != null && division().isEmpty();
+    }
+
+    /**
+     * Whether the division takes no part in the group until it is started again. Besides a closed division, that is one
+     * that was started during its join: Ratis finishes its start only under the next leader, in whose election it can't vote.
+     */
+    boolean needsRestart() {
+        return hasLeftCluster()
+                || (queryDivision(own -> own.getInfo().getLifeCycleState() == LifeCycle.State.STARTING)
+                                .orElse(false)
+                        && queryDivision(RatisDivision::hasAppliedOwnMembership).orElse(false));
+    }
+
+    /** The configuration is on disk once it is applied, and so the next start finds it. */
+    private static boolean hasAppliedOwnMembership(Division own) {
+        RaftConfiguration members = own.getRaftConf();
+        return members.getPeer(own.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null
+                && members.getPreviousPeers().isEmpty()
+                && own.getInfo().getLastAppliedIndex() >= members.getLogEntryIndex();
+    }
+
+    /** Makes the only voter of a group with an empty log stand for election now, instead of after an election timeout. */
+    void startFirstElection() throws IOException {
+        RaftRpcRequestProto.Builder header = RaftRpcRequestProto.newBuilder()
+                .setRequestorId(self.toByteString())
+                .setReplyId(self.toByteString())
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(RatisReplicator.requireWired(group).toByteString()));
+        server.local()
+                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(header)
+                        .setLeaderLastEntry(TermIndexProto.getDefaultInstance())
+                        .build());
     }
 
     /**

@@ -23,20 +23,21 @@ final class RatisFollowerMonitor {
     private final RatisDivision ratis;
     private final Supplier<Client> clients;
     private final Runnable writeEmptyEntry;
-    private final Runnable onDivisionClosed;
+    private final Runnable restart;
     /** The members that have responded in this term, and whose clients may therefore have blocked commands. */
     private final Set<RatisMemberId> respondedInTerm = new HashSet<>();
 
     private long term;
     private boolean followerWasMissing;
 
+    /** @param restart called on any member whose division has to be started again */
     RatisFollowerMonitor(
             EventThread thread,
             RatisDivision ratis,
             Supplier<Client> clients,
             Runnable writeEmptyEntry,
-            Runnable onDivisionClosed) {
-        this.onDivisionClosed = onDivisionClosed;
+            Runnable restart) {
+        this.restart = restart;
         this.thread = thread;
         this.ratis = ratis;
         this.clients = clients;
@@ -54,8 +55,8 @@ final class RatisFollowerMonitor {
     }
 
     private void check() throws IOException {
-        if (ratis.hasLeftCluster()) {
-            onDivisionClosed.run();
+        if (ratis.needsRestart()) {
+            restart.run();
         }
         long before = term;
         term = ratis.term();

@@ -226,6 +226,9 @@ final class RatisNode extends AbstractNode {
             if (isNew) {
                 file.write(options.directory());
             }
+            if (isNew && file.origin() == NodeIdentityFile.JoinMode.CREATED) {
+                ratis.startFirstElection();
+            }
         } catch (IOException | RuntimeException e) {
             closeAfterFailedStart();
             throw new HuckException.StartFailed(
@@ -234,18 +237,18 @@ final class RatisNode extends AbstractNode {
                             + RatisServer.rootMessage(e),
                     e);
         }
-        // Ratis closes a division that misses its leader while it is no voter. The node starts a stopped replica again.
+        // The node starts a replica again that has stopped without a failure.
         startServing(adminThread, () -> end(null));
     }
 
-    /** @param onDivisionClosed called on the monitor's thread while Ratis has closed the division */
-    private void startServing(EventThread monitor, Runnable onDivisionClosed) {
+    /** @param restart see {@link RatisDivision#needsRestart} */
+    private void startServing(EventThread monitor, Runnable restart) {
         machine.start(ratis.lastIndex());
         clients.start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
         monitor.execute(
                 new RatisFollowerMonitor(
-                        monitor, ratis, clients::client, replication::writeEmptyEntry, onDivisionClosed)
+                        monitor, ratis, clients::client, replication::writeEmptyEntry, restart)
                         ::checkPeriodically);
     }
 

@@ -47,7 +47,7 @@ final class RatisSettings {
     static RaftProperties of(Options options, String listen, Path data) {
         RaftProperties properties = new RaftProperties();
         setFolder(properties, data);
-        RaftConfigKeys.Rpc.setType(properties, new DiskStateLogAppender.Rpc());
+        RaftConfigKeys.Rpc.setType(properties, new RatisLogAppender.Rpc());
         HostPort at = HostPort.parse(listen).orElseThrow();
         GrpcConfigKeys.Server.setHost(properties, at.host());
         GrpcConfigKeys.Server.setPort(properties, RatisMemberId.ratisPort(at.port()));
@@ -149,7 +149,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(writeBufferBytes(options)));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
-        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(entry.getSize() + MEGABYTE));
+        // A frame of the relay holds a whole reply, which may be larger than any entry.
+        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
     }
 
     private static TimeDuration of(Duration time) {

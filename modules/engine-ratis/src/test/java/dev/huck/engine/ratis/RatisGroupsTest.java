@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.engine.ratis.RatisNodeTest.CounterState;
 import dev.huck.harness.FileBackedCounter;
+import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
@@ -41,6 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests further groups on in-process nodes. */
 @Tag("long")
 class RatisGroupsTest {
+    /** Larger than any log entry of these nodes. */
+    private static final int LARGE_REPLY_BYTES = 7 << 20;
+
     @TempDir
     Path folder;
 
@@ -65,17 +70,32 @@ class RatisGroupsTest {
                 .electionTimeoutMin(Duration.ofSeconds(2))
                 .electionTimeoutMax(Duration.ofSeconds(3))
                 .maxCommandBytes(1 << 20)
-                .kind("disk", FileBackedCounter::new);
+                .kind("disk", FileBackedCounter::new)
+                .kind("large", RatisGroupsTest::machineWithLargeReply);
         if (joins) {
             options.join(node("a").address());
         }
         nodes.put(id, (RatisNode) Node.open(options.build(), CounterState::machine));
     }
 
+    private static Machine machineWithLargeReply() {
+        return Machines.json(
+                new CounterState(),
+                commands -> commands.read("large", (state, context, command) -> "x".repeat(LARGE_REPLY_BYTES)));
+    }
+
     private void startCluster(String... ids) throws Exception {
         for (String id : ids) {
             start(id, !nodes.isEmpty());
             eventually("a vote", () -> RatisTestNodes.voters(node(id)) == nodes.size());
+        }
+    }
+
+    /** Starts nodes that have been members, and waits until they know the groups. */
+    private void restart(String... ids) throws Exception {
+        Stream.of(ids).forEach(id -> start(id, false));
+        for (String id : ids) {
+            ask(id, "default", "count");
         }
     }
 
@@ -170,7 +190,7 @@ class RatisGroupsTest {
             assertEquals(2, ask("b", group, "add"));
         }
         await(node("b").groups().create("late", "default", 2));
-        start("c", false);
+        restart("c");
         for (String group : groups) {
             assertEquals(2, ask("c", group, "count"));
         }
@@ -183,7 +203,7 @@ class RatisGroupsTest {
         }
 
         stopAll();
-        List.of("a", "b", "c").forEach(id -> start(id, false));
+        restart("a", "b", "c");
         for (String group : groups) {
             assertEquals(3, ask("a", group, "add"));
         }
@@ -202,7 +222,7 @@ class RatisGroupsTest {
         Path lost = replicaFolders("c").get(0);
         delete(lost.resolve(RatisServer.LOG_FOLDER));
 
-        start("c", false);
+        restart("c");
         eventually("a new replica", () -> Files.notExists(lost));
         eventually("its promotion", () -> node("c").groups().list().stream()
                 .allMatch(group -> group.state() == GroupInfo.State.READY));
@@ -210,8 +230,21 @@ class RatisGroupsTest {
         assertEquals(2, ask("c", "orders", "incr"));
 
         stopAll();
-        List.of("b", "c").forEach(id -> start(id, false));
+        restart("b", "c");
         assertEquals(2, ask("c", "orders", "get"));
+    }
+
+    @Test
+    void nodeThatIsDownIsDrainedAndDeletesItsReplicaWhenItReturns() throws Exception {
+        startCluster("a", "b", "c", "d");
+        await(node("a").groups().create("orders", "large", List.of("a", "b", "c")));
+        kill("c");
+        assertEquals(LARGE_REPLY_BYTES, send("d", "orders", "large").orThrow().asString().length());
+
+        await(node("b").groups().drain("c"));
+        assertEquals(3, status("d", "orders").members().size());
+        restart("c");
+        eventually("the deletion", () -> replicaFolders("c").isEmpty());
     }
 
     @Test
@@ -225,8 +258,7 @@ class RatisGroupsTest {
         Path file = folder.resolve("c").resolve("engine");
         assertFalse(Files.readAllLines(file).contains("groups"));
 
-        start("c", false);
-        assertEquals(0, ask("c", "default", "count"));
+        restart("c");
         await(node("b").groups().create("orders", "default", List.of("a")));
         eventually("the mark", () -> Files.readAllLines(file).contains("groups"));
     }

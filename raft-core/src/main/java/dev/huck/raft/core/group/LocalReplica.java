@@ -177,6 +177,9 @@ final class LocalReplica {
                 ReplicaFolders.OpenedReplica replica = folders.open(folder(), expected, unclaimedIn);
                 return () -> {
                     hasLostLog = replica == null && expected != null;
+                    if (hasLostLog) {
+                        LOG.warn("this node's replica of the group '{}' has lost its log, and waits to be replaced", group);
+                    }
                     opened(replica);
                 };
             } catch (HuckException.StorageFailed | IOException e) {
