@@ -253,6 +253,11 @@ final class RedconTransport implements Transport {
         send(peer, lane, OutboundFrame.of(parts));
     }
 
+    @Override
+    public void send(String peer, Lane lane, long group, List<ByteBuffer> parts) {
+        send(peer, lane, OutboundFrame.of(group, parts));
+    }
+
     private void send(String peer, Lane lane, OutboundFrame frame) {
         if (!closed.get()) {
             boolean isUrgent = lane == Lane.CONTROL;

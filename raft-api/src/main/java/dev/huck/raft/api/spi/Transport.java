@@ -71,6 +71,20 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Sends a frame of a group other than the default group; otherwise the same as {@link #send(String, Lane, List)},
+     * which is called by default. A transport may override this method to share a lane fairly, so that groups with much
+     * to send do not delay the others. Only the frames of one group should keep their order.
+     *
+     * @param address host:port of the peer
+     * @param lane the frame's lane
+     * @param group the group's id, which is positive
+     * @param parts the parts in order; neither their bytes nor the buffers' positions may be changed
+     */
+    default void send(String address, Lane lane, long group, List<ByteBuffer> parts) {
+        send(address, lane, parts);
+    }
+
+    /**
      * Resolves a host name to all its addresses. A host name may have several addresses with a different node at each,
      * while {@link #send} reaches only one of them.
      *

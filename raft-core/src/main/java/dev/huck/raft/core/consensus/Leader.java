@@ -159,7 +159,8 @@ final class Leader implements RoleState {
     }
 
     private void sendHeartbeat() {
-        heartbeatAt = raft.now + raft.settings().heartbeatNanos();
+        long interval = raft.settings().heartbeatNanos();
+        heartbeatAt = raft.now + interval - (raft.alignsHeartbeats ? Math.floorMod(raft.now, interval) : 0);
         announceAt = Long.MAX_VALUE;
         replication.heartbeat();
         if (transferee != 0 && timeoutNowSent) {

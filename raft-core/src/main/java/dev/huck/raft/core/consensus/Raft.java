@@ -40,6 +40,8 @@ public final class Raft {
     int protocolMax = Member.SupportedVersions.NEWEST_PROTOCOL;
     /** Whether other members send snapshots on behalf of this node when it leads. */
     boolean snapshotsFromMembers;
+    /** Whether heartbeats are due at multiples of their interval. */
+    boolean alignsHeartbeats;
 
     long now;
     long term;
@@ -102,6 +104,14 @@ public final class Raft {
      */
     public void snapshotsFromMembers(boolean value) {
         snapshotsFromMembers = value;
+    }
+
+    /**
+     * Makes heartbeats due at multiples of their interval, so that all groups that a node leads send theirs together. Call
+     * before the first step.
+     */
+    public void alignHeartbeats() {
+        alignsHeartbeats = true;
     }
 
     /**

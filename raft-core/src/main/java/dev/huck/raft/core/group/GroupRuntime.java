@@ -119,7 +119,7 @@ final class GroupRuntime {
     void received(byte[] frame, Consumer<String> sender) {
         long group = GroupFrames.groupOf(frame);
         if (group == GroupFrames.BUNDLE) {
-            GroupFrames.unbundle(frame, each -> deliver(each, sender));
+            pools.deliverTogether(() -> GroupFrames.unbundle(frame, each -> deliver(each, sender)));
         } else if (group == GroupFrames.RELAY) {
             relay.received(frame);
         } else {

@@ -6,11 +6,13 @@ import java.util.List;
 
 /** A frame that is being sent to a peer. It shares the sender's arrays; only the chunk to be written next is copied. */
 public final class OutboundFrame {
+    private final long group;
     private final ByteBuffer[] parts;
     private int next;
     private int remaining;
 
-    private OutboundFrame(ByteBuffer... parts) {
+    private OutboundFrame(long group, ByteBuffer... parts) {
+        this.group = group;
         this.parts = parts;
         for (ByteBuffer part : parts) {
             remaining = Math.addExact(remaining, part.remaining());
@@ -18,12 +20,22 @@ public final class OutboundFrame {
     }
 
     public static OutboundFrame of(byte[] bytes) {
-        return new OutboundFrame(ByteBuffer.wrap(bytes));
+        return new OutboundFrame(0, ByteBuffer.wrap(bytes));
     }
 
     /** Creates a frame from several parts, without changing the buffers' positions. */
     public static OutboundFrame of(List<ByteBuffer> parts) {
-        return new OutboundFrame(parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
+        return of(0, parts);
+    }
+
+    /** Like {@link #of(List)}, for a group other than the default group. */
+    public static OutboundFrame of(long group, List<ByteBuffer> parts) {
+        return new OutboundFrame(group, parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
+    }
+
+    /** The id of the group that sends this frame; 0 for the default group. */
+    long group() {
+        return group;
     }
 
     /** The number of bytes not yet written. */

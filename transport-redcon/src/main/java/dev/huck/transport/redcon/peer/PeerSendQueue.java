@@ -1,7 +1,6 @@
 package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.spi.Lane;
-import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,21 +10,11 @@ import org.jspecify.annotations.Nullable;
  * limited in bytes. Thread-safe.
  */
 final class PeerSendQueue {
-    private final Map<Lane, LaneBuffer> lanes = new EnumMap<>(Lane.class);
-
-    private static final class LaneBuffer {
-        final ArrayDeque<OutboundFrame> frames = new ArrayDeque<>();
-        final long limit;
-        long bytes;
-
-        LaneBuffer(long limit) {
-            this.limit = limit;
-        }
-    }
+    private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
 
     PeerSendQueue() {
         for (Lane lane : Lane.values()) {
-            lanes.put(lane, new LaneBuffer(limit(lane)));
+            lanes.put(lane, new LaneQueue(limit(lane)));
         }
     }
 
@@ -40,21 +29,14 @@ final class PeerSendQueue {
 
     /** Adds a frame; returns false if its lane is full. */
     synchronized boolean offer(Lane lane, OutboundFrame frame) {
-        LaneBuffer queue = queue(lane);
-        if (!queue.frames.isEmpty() && queue.bytes + frame.remaining() > queue.limit) {
-            return false;
-        }
-        queue.frames.add(frame);
-        queue.bytes += frame.remaining();
-        return true;
+        return queue(lane).offer(frame);
     }
 
     /** Returns the frame to send next; null for none. */
     synchronized @Nullable OutboundFrame poll() {
-        for (LaneBuffer queue : lanes.values()) {
-            OutboundFrame frame = queue.frames.poll();
+        for (LaneQueue queue : lanes.values()) {
+            OutboundFrame frame = queue.poll();
             if (frame != null) {
-                queue.bytes -= frame.remaining();
                 return frame;
             }
         }
@@ -62,14 +44,11 @@ final class PeerSendQueue {
     }
 
     synchronized void clear() {
-        for (LaneBuffer queue : lanes.values()) {
-            queue.frames.clear();
-            queue.bytes = 0;
-        }
+        lanes.values().forEach(LaneQueue::clear);
     }
 
-    private LaneBuffer queue(Lane lane) {
-        LaneBuffer queue = lanes.get(lane);
+    private LaneQueue queue(Lane lane) {
+        LaneQueue queue = lanes.get(lane);
         if (queue == null) {
             throw new AssertionError(lane);
         }

@@ -2,6 +2,8 @@ package dev.huck.raft.core.group.env;
 
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.platform.env.EventThread;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
@@ -17,6 +19,11 @@ final class PooledThread {
     private volatile @Nullable Object running;
     private @Nullable FrameBundler bundler;
 
+    /** The number of callers between {@link #hold} and {@link #release}, and the tasks that wait for a release. */
+    private final AtomicInteger holds = new AtomicInteger();
+
+    private final List<Runnable> held = new ArrayList<>();
+
     /** The group that log messages name. Used only on the thread. */
     private String loggedGroup = "";
 
@@ -30,6 +37,33 @@ final class PooledThread {
 
     void addUsers(int count) {
         users.addAndGet(count);
+    }
+
+    /** Submits a task to the thread. */
+    void execute(Runnable task) {
+        if (holds.get() == 0 || !addIfHeld(task)) {
+            thread.execute(task);
+        }
+    }
+
+    private synchronized boolean addIfHeld(Runnable task) {
+        return holds.get() > 0 && held.add(task);
+    }
+
+    /** Collects the submitted tasks until the next {@link #release}, so that they wake the thread once. */
+    synchronized void hold() {
+        holds.incrementAndGet();
+    }
+
+    synchronized void release() {
+        try {
+            if (!held.isEmpty()) {
+                thread.executeAll(held);
+            }
+        } finally {
+            held.clear();
+            holds.decrementAndGet();
+        }
     }
 
     /** Runs a user's task. Called on the thread. */

@@ -47,7 +47,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
         this.folder = folder;
         this.identity = identity;
         this.pools = pools;
-        this.transport = new ReplicaTransport(transport);
+        this.transport = new ReplicaTransport(transport, identity.groupId());
     }
 
     @Override

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** A replica's view of its node's transport. It sends frames; the node delivers frames and clients to the replica. */
 final class ReplicaTransport implements Transport {
     private final Transport shared;
+    private final long group;
     private volatile @Nullable FrameBundler bundler;
     private volatile boolean isClosed;
 
-    ReplicaTransport(Transport shared) {
+    ReplicaTransport(Transport shared, long group) {
+        this.group = group;
         this.shared = shared;
     }
 
@@ -42,14 +44,14 @@ final class ReplicaTransport implements Transport {
         if (lane == Lane.CONTROL && bundles != null) {
             bundles.send(address, frame);
         } else {
-            shared.send(address, lane, frame);
+            shared.send(address, lane, group, List.of(ByteBuffer.wrap(frame)));
         }
     }
 
     @Override
     public void send(String address, Lane lane, List<ByteBuffer> parts) {
         if (!isClosed) {
-            shared.send(address, lane, parts);
+            shared.send(address, lane, group, parts);
         }
     }
 

@@ -36,7 +36,7 @@ final class SharedEventThread implements EventThread {
     @Override
     public void execute(Runnable task) {
         if (!isClosed) {
-            pooled.thread.execute(() -> {
+            pooled.execute(() -> {
                 if (!ended.isDone()) {
                     pooled.run(this, group, task);
                 }
@@ -73,7 +73,7 @@ final class SharedEventThread implements EventThread {
             isClosed = true;
             List.copyOf(timers).forEach(SharedTimer::cancel);
             pooled.addUsers(-1);
-            pooled.thread.execute(() -> ended.complete(null));
+            pooled.execute(() -> ended.complete(null));
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
@@ -26,14 +27,21 @@ public final class SharedThreadPools {
 
     private final NodeEnvironment environment;
     private final long tickNanos;
+
+    /** Differs between nodes with the same clock, whose election timers would otherwise often fire together. */
+    private final long tickOffset;
+
     private final Map<String, List<PooledThread>> pools = new TreeMap<>();
 
     /** A copy of all threads, for callers that must not wait for the monitor. */
     private volatile List<PooledThread> all = List.of();
 
+    private volatile List<PooledThread> loops = List.of();
+
     public SharedThreadPools(NodeEnvironment environment, Duration heartbeat) {
         this.environment = environment;
         this.tickNanos = Math.max(1, heartbeat.toNanos() / TICKS_PER_HEARTBEAT);
+        this.tickOffset = new SplittableRandom(environment.nanoTime()).nextLong(tickNanos);
     }
 
     /** Returns a share of the least used thread for a job, which starts a new thread while the pool has room. */
@@ -45,8 +53,9 @@ public final class SharedThreadPools {
             chosen = new PooledThread(environment.newThread("group-" + job + "-" + (pool.size() + 1)));
             pool.add(chosen);
             all = pools.values().stream().flatMap(List::stream).toList();
+            loops = List.copyOf(pools.getOrDefault("loop", List.of()));
         }
-        return new SharedEventThread(chosen, group, environment::nanoTime, job.equals("loop") ? tickNanos : 0);
+        return new SharedEventThread(chosen, group, () -> environment.nanoTime() + tickOffset, job.equals("loop") ? tickNanos : 0);
     }
 
     private int maxThreads(String job) {
@@ -55,6 +64,21 @@ public final class SharedThreadPools {
             case "machine", "log" -> MAX_BLOCKING_THREADS;
             default -> MAX_BACKGROUND_THREADS;
         };
+    }
+
+    /**
+     * Delivers frames to many event loops, and wakes the loops afterwards. The loops then answer in one bundle.
+     *
+     * @param delivery must not block
+     */
+    public void deliverTogether(Runnable delivery) {
+        List<PooledThread> held = loops;
+        held.forEach(PooledThread::hold);
+        try {
+            delivery.run();
+        } finally {
+            held.forEach(PooledThread::release);
+        }
     }
 
     /** Whether the caller runs on a thread of a pool. */

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.platform.env;
 
+import java.util.List;
+
 /** Runs tasks one after the other: a real thread, or its equivalent in the simulator. */
 public interface EventThread {
 
@@ -9,6 +11,11 @@ public interface EventThread {
      * @param task the task; an exception stops the node
      */
     void execute(Runnable task);
+
+    /** Like {@link #execute} for each task in turn, but a real thread is woken only once. */
+    default void executeAll(List<Runnable> tasks) {
+        tasks.forEach(this::execute);
+    }
 
     /**
      * Runs a task on this thread after a delay.

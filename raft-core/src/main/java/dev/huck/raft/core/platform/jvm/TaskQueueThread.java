@@ -2,6 +2,7 @@ package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.core.platform.env.EventThread;
 import java.time.Duration;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,6 +58,18 @@ public final class TaskQueueThread implements EventThread {
             return;
         }
         tasks.add(task);
+        wake();
+    }
+
+    @Override
+    public void executeAll(List<Runnable> batch) {
+        if (!closed) {
+            tasks.addAll(batch);
+            wake();
+        }
+    }
+
+    private void wake() {
         // If several threads submit while this one sleeps, only one wakes it.
         if (asleep.get() && asleep.compareAndSet(true, false)) {
             LockSupport.unpark(thread);

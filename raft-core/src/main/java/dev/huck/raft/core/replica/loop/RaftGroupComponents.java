@@ -156,6 +156,9 @@ final class RaftGroupComponents {
                     null);
         }
         raft.protocolMax(versions.protocolMax());
+        if (environment.replica() != null) {
+            raft.alignHeartbeats();
+        }
         // A state on disk is written out on demand, and only the node that writes it keeps its log meanwhile.
         raft.snapshotsFromMembers(options.snapshotsFromMembers() && !machine.isOnDisk());
         this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;

@@ -298,6 +298,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
         StateDigestChannel digestChannel = shared.digestChannel();
         this.divergenceDetector = new DivergenceDetector(
                 digestChannel, thread, inbox::post, state, env::wallNanos, rebuilder::onDivergence);
+        if (env.replica() != null) {
+            divergenceDetector.slowDownWhenIdle();
+        }
         // An engine that neither redirects nor forwards writes proposes them on every node.
         this.heap = new OutOfMemoryWriteGuard(
                 shared.heap(), state, () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));

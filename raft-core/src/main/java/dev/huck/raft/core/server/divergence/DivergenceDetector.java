@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DivergenceDetector {
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long self;
@@ -46,6 +47,10 @@ public final class DivergenceDetector {
     private @Nullable DivergenceSearch inquiry;
     private long lastRequestId;
     private boolean isStopped;
+    private boolean slowsDownWhenIdle;
+
+    /** The last applied index when the last report was due. */
+    private long reportedIndex;
 
     /**
      * A search for the first entry at which two states differ, starting from the index at which a difference was
@@ -133,7 +138,16 @@ public final class DivergenceDetector {
     }
 
     public void start() {
-        thread.schedule(REPORT_INTERVAL_NANOS, () -> inbox.accept(this::broadcastDigest));
+        scheduleReport(REPORT_INTERVAL_NANOS);
+    }
+
+    /** Sends digests less often while nothing is applied, as a node may have many idle groups. Call before starting. */
+    public void slowDownWhenIdle() {
+        slowsDownWhenIdle = true;
+    }
+
+    private void scheduleReport(long delayNanos) {
+        thread.schedule(delayNanos, () -> inbox.accept(this::broadcastDigest));
     }
 
     public void stop() {
@@ -164,7 +178,9 @@ public final class DivergenceDetector {
                     self, digest.index(), digest.value(), state.allSupportBlocking() ? clock.getAsLong() : 0);
             forEachPeer(configuration, member -> channel.send(member.address(), member.storeId(), report));
         }
-        start();
+        boolean isIdle = slowsDownWhenIdle && digest.index() == reportedIndex && reportedIndex > 0;
+        reportedIndex = digest.index();
+        scheduleReport(isIdle ? IDLE_REPORT_INTERVAL_NANOS : REPORT_INTERVAL_NANOS);
     }
 
     private void forEachPeer(Configuration configuration, Consumer<Member> what) {
