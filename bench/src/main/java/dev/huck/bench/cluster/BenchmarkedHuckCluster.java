@@ -102,6 +102,10 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest {
                 .orElse(plain);
     }
 
+    public List<HuckNodeProcess> nodes() {
+        return List.copyOf(nodes);
+    }
+
     /** Returns the addresses of all nodes. */
     public List<String> addresses() {
         return nodes.stream().map(HuckNodeProcess::address).toList();

@@ -84,6 +84,11 @@ public final class HuckNodeProcess implements ServerUnderTest {
         return Long.parseLong(stats.get(at + 1));
     }
 
+    /** Measures what the node holds, after a full garbage collection. Needs the JDK's {@code jcmd}. */
+    public NodeFootprint footprint() throws IOException {
+        return NodeFootprint.of(pid(), process.data());
+    }
+
     /** Enables the node's garbage collection log; see {@link NodeLauncher#enableGcLog}. */
     Optional<Path> enableGcLog() throws IOException {
         return NodeLauncher.enableGcLog(process, folder.resolve("gc.log"));

@@ -34,6 +34,11 @@ public final class NodeLauncher {
         return new NodeLauncher(program.resolveSibling("coordinator"), jvmFlags);
     }
 
+    /** Returns a launcher for another script, with the same JVM flags. */
+    public NodeLauncher withProgram(Path other) {
+        return new NodeLauncher(other, jvmFlags);
+    }
+
     /** Returns the folder that contains the launcher script. */
     Path folder() {
         return program.resolveSibling(".").normalize();
@@ -73,6 +78,13 @@ public final class NodeLauncher {
                 .redirectErrorStream(true)
                 .start());
         return Files.exists(file) ? Optional.of(file) : Optional.empty();
+    }
+
+    /** Returns the live objects of a JVM by class, as {@code jcmd} prints them. */
+    static String classHistogram(long pid) throws IOException {
+        return text(new ProcessBuilder(JCMD.toString(), "" + pid, "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start());
     }
 
     private static String text(Process process) throws IOException {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,7 +59,10 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
             new ScriptCpuScenario(),
             new CollectionMemoryScenario(),
             new CompressionScenario(),
-            new ClusterSizeScenario());
+            new ClusterSizeScenario(),
+            new OtherBuildScenario(),
+            new ManyGroupsScenario(),
+            new GroupChurnScenario());
 
     /** The names of all scenarios, for the {@code --help} text. */
     static final class ScenarioNames extends ArrayList<String> {
@@ -83,6 +87,12 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
     @Option(names = "--quick", description = "run each scenario for a fifth of its time, as a smoke test")
     private boolean quick;
 
+    @Option(
+            names = "--baseline",
+            paramLabel = "FILE",
+            description = "the launcher of another build, with which the scenario 'builds' compares")
+    private @Nullable Path baseline;
+
     @Mixin
     private ClusterBenchOptions setup = new ClusterBenchOptions();
 
@@ -100,6 +110,9 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                 ChildProcesses children = new ChildProcesses(scratch)) {
             Map<String, String> about = setup.describeEnvironment(launcher, scratch);
             about.put("run", quick ? "quick" : "standard");
+            if (baseline != null) {
+                about.put("baseline build", baseline.toString());
+            }
             Path file = ProjectPaths.RESULTS
                     .resolve(about.getOrDefault("commit", BenchmarkHost.UNKNOWN))
                     .resolve("scenarios.md");
@@ -109,7 +122,9 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                     try (ScratchFolder own = new ScratchFolder(scratch.folder().resolve(scenario.name()))) {
                         BenchmarkHost.sync(own.folder());
                         findings.runScenario(
-                                scenario, new BenchmarkScenarioContext(children, launcher, own.folder(), quick));
+                                scenario,
+                                new BenchmarkScenarioContext(children, launcher, own.folder(), quick)
+                                        .withBaseline(baseline));
                     }
                 }
             }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the servers of a scenario, and scales its durations for {@code --quick}. */
 public final class BenchmarkScenarioContext {
@@ -28,6 +29,7 @@ public final class BenchmarkScenarioContext {
     private final NodeLauncher launcher;
     private final Path folder;
     private final boolean quick;
+    private @Nullable Path baseline;
     private int started;
 
     /**
@@ -57,6 +59,27 @@ public final class BenchmarkScenarioContext {
 
     public BenchmarkedHuckCluster cluster(int size, String... options) throws IOException {
         return new BenchmarkedHuckCluster(children, launcher, nextServerFolder(), size, List.of(options));
+    }
+
+    /** Sets the launcher script of the build that {@link #baselineCluster} starts; null for none. */
+    public BenchmarkScenarioContext withBaseline(@Nullable Path script) {
+        baseline = script;
+        return this;
+    }
+
+    /** Starts three nodes of another build, or skips the scenario if none was named. */
+    public BenchmarkedHuckCluster baselineCluster() throws IOException {
+        if (baseline == null) {
+            throw new ScenarioSkippedException("name another checkout's bin/clone with --baseline");
+        }
+        NodeLauncher other = launcher.withProgram(baseline);
+        other.version(); // Builds the program, which may take longer than a node may take to start.
+        return new BenchmarkedHuckCluster(children, other, nextServerFolder(), 3, List.of());
+    }
+
+    /** Scales a number of repetitions like {@link #seconds}. */
+    public int count(int fullCount) {
+        return (int) Math.round(seconds(fullCount));
     }
 
     /** Starts three nodes of the coordination service. */

@@ -43,6 +43,16 @@ enum CampaignFaultKind {
         return this == ISOLATE_LEADER || this == KILL_ISOLATED_LEADER || this == HALVES || this == BRIDGE;
     }
 
+    /** Whether this fault removes a node, which a cluster refuses while the node has replicas. */
+    boolean removesNode() {
+        return this == ADD || this == REPLACE || this == KILL_DURING_REPLACE;
+    }
+
+    /** Whether this fault may take several nodes away, and so the majority of a group that is not on all nodes. */
+    boolean affectsLargestMinority() {
+        return this == KILL_MINORITY || this == PAUSE_FOLLOWERS || this == HALVES || this == BRIDGE;
+    }
+
     /** Whether this fault kills the leader so that the time until the next acknowledged write is the failover time. */
     boolean measuresFailover() {
         return this == KILL_LEADER || this == KILL_MINORITY;

@@ -9,13 +9,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Injects one fault after another into a cluster of real processes while clients write and read. */
 final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
     private static final int HOLD_MILLIS = 1_500;
 
+    /** The fault waits up to this long, so that it meets the first move at any step. */
+    private static final int MAX_MOVE_MILLIS = 1_500;
+
     private final long seed;
+    private final DataLayout layout;
     private final int size;
     private final List<CampaignFaultKind> faults;
     private final Path folder;
@@ -28,6 +33,7 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     FaultCampaign(
             long seed,
             int size,
+            DataLayout layout,
             Set<CampaignFaultKind> faults,
             Path folder,
             PartitionableNetwork network,
@@ -36,6 +42,7 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
             String jvm) {
         this.seed = seed;
         this.size = size;
+        this.layout = layout;
         this.faults = List.copyOf(faults);
         this.folder = folder;
         this.network = network;
@@ -44,6 +51,7 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
         if (engine.equals("raft")) {
             options.addAll(List.of("--backend", backend, "--check-invariants"));
         }
+        options.addAll(layout.nodeOptions());
         this.cluster = new ClusterProcesses(folder.resolve("nodes"), network, options.toArray(String[]::new));
         cluster.jvm(jvm);
     }
@@ -51,6 +59,9 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     @Override
     public void start() throws Exception {
         cluster.growOneByOne(size);
+        if (layout.hasManyGroups()) {
+            ReplicaMover.createGroups(cluster, layout);
+        }
     }
 
     /** Returns the fault of a cycle. Every kind of fault occurs once before any kind is repeated. */
@@ -65,17 +76,23 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     public FaultCycleResult run(int number, long cycleSeed) throws Exception {
         long begin = System.nanoTime();
         CampaignFaultKind kind = fault(number);
-        FaultCycle cycle = new FaultCycle(
-                number,
-                random -> new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind),
-                cluster,
-                cycleSeed);
+        FaultCycle cycle = new FaultCycle(number, random -> inject(kind, random), cluster, cycleSeed, layout);
         if (kind == CampaignFaultKind.PAUSE_MAJORITY) {
             cycle.expectNoReadsDuringFault();
         }
-        cycle.run();
-        healthy = cycle.isHealthy();
+        ReplicaMover mover = layout.hasManyGroups() ? new ReplicaMover(cluster, ~cycleSeed) : null;
+        try {
+            cycle.run();
+        } finally {
+            if (mover != null) {
+                mover.stop();
+            }
+        }
+        healthy = cycle.isHealthy() && (mover == null || mover.awaitSettled());
         List<String> violations = new ArrayList<>(cycle.violations());
+        if (mover != null) {
+            violations.addAll(mover.violations());
+        }
         OperationHistory history = cycle.history();
         if (healthy) {
             finalValues.recordFinalReads(cluster, history);
@@ -103,7 +120,19 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
                 violations.size(),
                 cycle.unavailableMillis(),
                 cycle.longestGapMillis(),
-                (System.nanoTime() - begin) / 1e9);
+                (System.nanoTime() - begin) / 1e9,
+                mover == null ? 0 : mover.moves());
+    }
+
+    private InjectedFault inject(CampaignFaultKind kind, Random random) throws Exception {
+        if (layout.hasManyGroups()) {
+            TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_MOVE_MILLIS));
+        }
+        InjectedFault fault = new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind);
+        boolean mayStopGroup = layout.hasManyGroups() && kind.affectsLargestMinority();
+        return mayStopGroup
+                ? new InjectedFault(fault.startNanos(), fault.effectiveNanos(), fault.holdMillis(), false, fault.healer())
+                : fault;
     }
 
     @Override

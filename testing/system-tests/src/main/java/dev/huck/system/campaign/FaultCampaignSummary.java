@@ -14,11 +14,13 @@ final class FaultCampaignSummary {
                 .mapToLong(FaultCycleResult::unavailableMillis)
                 .sorted()
                 .toArray();
+        long moves = sum(cycles, FaultCycleResult::moves);
         return String.format(
                 Locale.ROOT,
-                "cycles=%d operations=%d acknowledged=%d unknown=%d lost=%d stale=%d violations=%d unavailability of=%d"
+                "cycles=%d%s operations=%d acknowledged=%d unknown=%d lost=%d stale=%d violations=%d unavailability of=%d"
                         + " median=%s p90=%s worst=%s election-timeout=%s",
                 cycles.size(),
+                moves == 0 ? "" : " moves=" + moves,
                 sum(cycles, FaultCycleResult::operations),
                 sum(cycles, FaultCycleResult::acknowledged),
                 sum(cycles, FaultCycleResult::unknown),

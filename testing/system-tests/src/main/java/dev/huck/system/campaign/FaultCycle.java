@@ -12,9 +12,12 @@ import java.util.concurrent.TimeUnit;
 /** One cycle of a campaign: starts clients, injects a fault, and waits under load until the cluster has recovered. */
 public final class FaultCycle {
     private static final int CLIENTS = 6;
+    private static final int CLIENTS_PER_SELECTED_GROUP = 4;
     private static final int MAX_FAULT_DELAY_MILLIS = 300;
 
-    private final WorkloadGenerator keys;
+    private final List<String> prefixes;
+    private final List<WorkloadGenerator> keys;
+    private final int clientCount;
     private final InjectedFault.Injector injector;
     private final ClusterProcesses cluster;
     private final Random random;
@@ -35,7 +38,16 @@ public final class FaultCycle {
      * @param seed the seed for the random choices of the clients and the fault
      */
     public FaultCycle(int number, InjectedFault.Injector injector, ClusterProcesses cluster, long seed) {
-        this.keys = new WorkloadGenerator("c" + number + ":");
+        this(number, injector, cluster, seed, DataLayout.ONE_GROUP);
+    }
+
+    /** Prepares a cycle in which every group that clients select must accept writes. */
+    FaultCycle(int number, InjectedFault.Injector injector, ClusterProcesses cluster, long seed, DataLayout layout) {
+        this.prefixes = layout.keyPrefixes();
+        this.keys = prefixes.stream()
+                .map(prefix -> new WorkloadGenerator(prefix + "c" + number + ":"))
+                .toList();
+        this.clientCount = Math.max(CLIENTS, CLIENTS_PER_SELECTED_GROUP * keys.size());
         this.injector = injector;
         this.cluster = cluster;
         this.random = new Random(seed);
@@ -52,8 +64,9 @@ public final class FaultCycle {
 
     public void run() throws Exception {
         List<WorkloadClient> clients = new ArrayList<>();
-        for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new WorkloadClient(i, keys, cluster::nodes, history, random.nextLong()));
+        for (int i = 0; i < clientCount; i++) {
+            WorkloadGenerator own = keys.get(i * keys.size() / clientCount);
+            clients.add(new WorkloadClient(i, own, cluster::nodes, history, random.nextLong()));
         }
         try {
             injectAndRecover();
@@ -84,7 +97,7 @@ public final class FaultCycle {
         // The sleep randomizes the time of the fault.
         TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_FAULT_DELAY_MILLIS));
         if (expectsNoReads) {
-            keys.setReadsOnly(true);
+            keys.forEach(each -> each.setReadsOnly(true));
             awaitReadByEveryClient(); // Now no write is in progress.
             awaitReadByEveryClient(); // Now a read has followed the last write.
         }
@@ -92,7 +105,7 @@ public final class FaultCycle {
         TimeUnit.MILLISECONDS.sleep(fault.holdMillis());
         if (expectsNoReads) {
             checkNoReadSince(fault.effectiveNanos());
-            keys.setReadsOnly(false);
+            keys.forEach(each -> each.setReadsOnly(false));
         }
         // If a majority of the nodes is still available, the cluster must accept writes before the fault is healed.
         if (fault.majorityAvailable()) {
@@ -121,7 +134,7 @@ public final class FaultCycle {
                     .map(RecordedOperation::client)
                     .distinct()
                     .count();
-            return readers == CLIENTS ? readers : null;
+            return readers == clientCount ? readers : null;
         });
     }
 
@@ -133,11 +146,16 @@ public final class FaultCycle {
         }
     }
 
+    /** Returns when the last of the groups acknowledged its first write that was sent since the given time. */
     private long awaitWrite(long since) throws Exception {
-        return ClusterProcesses.await("an acknowledged write", () -> {
-            long returned = history.firstWriteSince(since);
-            return returned == Long.MAX_VALUE ? null : returned;
-        });
+        long last = Long.MIN_VALUE;
+        for (String prefix : prefixes) {
+            last = Math.max(last, ClusterProcesses.await(("an acknowledged write " + prefix).strip(), () -> {
+                long returned = history.firstWriteSince(since, prefix);
+                return returned == Long.MAX_VALUE ? null : returned;
+            }));
+        }
+        return last;
     }
 
     public OperationHistory history() {

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  * @param unavailableMillis the time from the start of the fault until a write sent after the fault was acknowledged
  * @param longestGapMillis the longest time without an acknowledged write since the start of the fault
  * @param seconds how long the cycle took
+ * @param moves the number of replicas that were seen to move to another node
  */
 record FaultCycleResult(
         int cycle,
@@ -32,18 +33,19 @@ record FaultCycleResult(
         long violations,
         long unavailableMillis,
         long longestGapMillis,
-        double seconds) {
+        double seconds,
+        int moves) {
 
     private static final Pattern LINE = Pattern.compile("cycle=(\\d+) seed=(-?\\d+) fault=(\\S+) operations=(\\d+)"
             + " acknowledged=(\\d+) unknown=(\\d+) lost=(\\d+) stale=(\\d+) violations=(\\d+) unavailable-ms=(\\d+)"
-            + " longest-gap-ms=(\\d+) seconds=(\\S+)");
+            + " longest-gap-ms=(\\d+) seconds=(\\S+)(?: moves=(\\d+))?");
 
     @Override
     public String toString() {
         return String.format(
                 Locale.ROOT,
                 "cycle=%d seed=%d fault=%s operations=%d acknowledged=%d unknown=%d lost=%d stale=%d violations=%d"
-                        + " unavailable-ms=%d longest-gap-ms=%d seconds=%.1f",
+                        + " unavailable-ms=%d longest-gap-ms=%d seconds=%.1f%s",
                 cycle,
                 seed,
                 fault.label(),
@@ -55,7 +57,8 @@ record FaultCycleResult(
                 violations,
                 unavailableMillis,
                 longestGapMillis,
-                seconds);
+                seconds,
+                moves == 0 ? "" : " moves=" + moves);
     }
 
     static FaultCycleResult parse(String text) {
@@ -75,6 +78,7 @@ record FaultCycleResult(
                 Long.parseLong(line.group(9)),
                 Long.parseLong(line.group(10)),
                 Long.parseLong(line.group(11)),
-                Double.parseDouble(line.group(12)));
+                Double.parseDouble(line.group(12)),
+                line.group(13) == null ? 0 : Integer.parseInt(line.group(13)));
     }
 }

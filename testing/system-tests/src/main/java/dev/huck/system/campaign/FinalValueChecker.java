@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Records the value of every key at the end of the cycle that wrote it, and checks that later cycles do not change the
@@ -44,7 +45,23 @@ public final class FinalValueChecker {
 
     private static List<RecordedOperation> readAll(NodeProcess node, List<String> keys) throws IOException {
         List<RecordedOperation> reads = new ArrayList<>();
+        for (Map.Entry<String, List<String>> group :
+                keys.stream().collect(Collectors.groupingBy(DataLayout::groupOf)).entrySet()) {
+            reads.addAll(readAll(node, group.getKey(), group.getValue()));
+        }
+        return reads;
+    }
+
+    /** @param group the group to select; empty for none */
+    private static List<RecordedOperation> readAll(NodeProcess node, String group, List<String> keys)
+            throws IOException {
+        List<RecordedOperation> reads = new ArrayList<>();
         try (RespTestClient wire = new RespTestClient(node.host(), node.port(), TIMEOUT_MILLIS)) {
+            Object[] use = {"RAFT", "GROUP", "USE", group};
+            if (!group.isEmpty()
+                    && wire.pipelineWithRetry(List.<Object[]>of(use)).get(0) instanceof RespTestClient.ErrorReply error) {
+                throw new IOException("the recovered cluster refused the group " + group + ": " + error.message());
+            }
             for (int from = 0; from < keys.size(); from += BATCH) {
                 List<String> batch = keys.subList(from, Math.min(keys.size(), from + BATCH));
                 long called = System.nanoTime();

@@ -37,6 +37,12 @@ final class HuckCampaign implements Callable<Integer> {
     private int nodes = 5;
 
     @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "spread the clients over this many groups, and keep moving their replicas (default: none)")
+    private int groups;
+
+    @Option(
             names = "--faults",
             paramLabel = "LIST",
             description = "comma-separated kinds of faults from the list below, or all (the default)")
@@ -100,7 +106,17 @@ final class HuckCampaign implements Callable<Integer> {
             throw new ParameterException(
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
         }
+        if (groups < 0 || (layout().hasManyGroups() && nodes <= DataLayout.REPLICAS)) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--groups needs a positive number, and --nodes 4 or more, so that replicas can move");
+        }
         Set<CampaignFaultKind> kinds = kinds();
+        if (layout().hasManyGroups() && kinds.removeIf(CampaignFaultKind::removesNode) && !faults.equals("all")) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "a node with replicas can't be removed: leave out the faults add, replace and kill-during-replace");
+        }
         PartitionableNetwork network = null;
         if (kinds.stream().anyMatch(CampaignFaultKind::isPartition)) {
             String missing = NamespaceNetwork.unavailableReason();
@@ -117,6 +133,10 @@ final class HuckCampaign implements Callable<Integer> {
         return run(kinds, network == null ? PartitionableNetwork.loopback() : network);
     }
 
+    private DataLayout layout() {
+        return new DataLayout(groups, 0);
+    }
+
     private Set<CampaignFaultKind> kinds() {
         try {
             return failover ? EnumSet.of(CampaignFaultKind.KILL_LEADER) : CampaignFaultKind.parse(faults);
@@ -131,6 +151,7 @@ final class HuckCampaign implements Callable<Integer> {
         String suffix =
                 " of=" + CampaignFaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
                         + (engine.equals("raft") ? store : " engine=" + engine)
+                        + layout().ledgerField()
                         + options.plantedField();
         return options.runCycles(
                 suffix,
@@ -144,6 +165,6 @@ final class HuckCampaign implements Callable<Integer> {
         ShutdownCleanup.deleteRunFolder(folder.resolve("nodes"));
         ShutdownCleanup.deleteRunFolder(folder.resolve("planted"));
         String jvm = options.withPlantedBug(NodeProcess.FAST_START_JVM_FLAGS, folder);
-        return new FaultCampaign(options.seed(), nodes, kinds, folder, network, engine, backend, jvm);
+        return new FaultCampaign(options.seed(), nodes, layout(), kinds, folder, network, engine, backend, jvm);
     }
 }

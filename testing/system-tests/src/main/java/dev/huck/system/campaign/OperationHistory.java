@@ -20,12 +20,13 @@ public final class OperationHistory {
     }
 
     /**
-     * Returns the earliest acknowledgement time of a write sent at or after {@code nanos}; {@link Long#MAX_VALUE} if
-     * there is none yet.
+     * Returns the earliest acknowledgement time of a write that was sent at or after {@code nanos}, to a key with the
+     * prefix; {@link Long#MAX_VALUE} if there is none yet.
      */
-    public long firstWriteSince(long nanos) {
+    public long firstWriteSince(long nanos, String prefix) {
         return calls.stream()
                 .filter(call -> call.isAcknowledgedWrite() && call.called() - nanos >= 0)
+                .filter(call -> call.key().startsWith(prefix))
                 .mapToLong(RecordedOperation::returned)
                 .min()
                 .orElse(Long.MAX_VALUE);

@@ -128,12 +128,20 @@ final class WorkloadClient {
         try {
             connection.wire =
                     new RespTestClient(host, Integer.parseInt(connection.address.substring(colon + 1)), TIMEOUT_MILLIS);
-            return true;
+            return keys.group().isEmpty() || selectGroup(connection);
         } catch (IOException e) {
             connection.disconnect("");
             sleep(RETRY_MILLIS);
             return false;
         }
+    }
+
+    private boolean selectGroup(NodeConnection connection) throws IOException {
+        if (connection.wire.call("RAFT", "GROUP", "USE", keys.group()) instanceof RespTestClient.ErrorReply error) {
+            isRefused(error.message(), connection);
+            return false;
+        }
+        return true;
     }
 
     private void recordOperation(

@@ -27,6 +27,11 @@ final class WorkloadGenerator {
         }
     }
 
+    /** Returns the group that clients must select; empty for none. */
+    String group() {
+        return DataLayout.groupOf(prefix);
+    }
+
     /** Stops or resumes the generation of writes. */
     void setReadsOnly(boolean readsOnly) {
         this.readsOnly = readsOnly;
