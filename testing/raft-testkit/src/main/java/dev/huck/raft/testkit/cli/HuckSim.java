@@ -66,6 +66,11 @@ public final class HuckSim implements Callable<Integer> {
     private @Nullable Long seed;
 
     @Option(
+            names = "--groups",
+            description = "run clusters of 3 to 6 nodes with up to 5 further groups, which are created, moved and dropped")
+    private boolean groups;
+
+    @Option(
             names = "--faults",
             paramLabel = "LIST",
             description = "the kinds of faults to inject, separated by commas; all (the default), none,"
@@ -191,7 +196,8 @@ public final class HuckSim implements Callable<Integer> {
         try {
             SimulationRunSpec spec = SimulationRunSpec.of(of)
                     .withFaults(SimulationRunSpec.kinds(faults))
-                    .withMillis(millis);
+                    .withMillis(millis)
+                    .withGroups(groups);
             return only == null ? spec : spec.withOnly(SimulationRunSpec.occurrences(only));
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
@@ -272,6 +278,7 @@ public final class HuckSim implements Callable<Integer> {
                 out.println("  replay it: bin/huck-sim " + spec(at) + " --trace");
             }
         }
+        outcomes.counts().forEach((name, count) -> out.println(String.format(Locale.ROOT, "%-36s %9d", name, count)));
         if (stats && outcomes.count() > 0) {
             outcomes.describe(out, (System.nanoTime() - begin) / 1e9, threads);
         }
@@ -296,7 +303,7 @@ public final class HuckSim implements Callable<Integer> {
             throw usageError("--report lists the first seed that finds each bug, so it can't be combined with --known");
         }
         return (known ? run.withKnownSeeds(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run)
-                        .run(bug, report)
+                        .run(bug, report, groups)
                 ? 0
                 : 1;
     }

@@ -5,6 +5,7 @@ import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -73,7 +74,7 @@ final class ParallelSeedRunner {
         try {
             return new Simulation(spec, null).run();
         } catch (Throwable e) {
-            return new SimulationResult("the simulator failed: " + e, 0, 0, 0, 0, 0, 0);
+            return new SimulationResult("the simulator failed: " + e, 0, 0, 0, 0, 0, 0, Map.of());
         }
     }
 

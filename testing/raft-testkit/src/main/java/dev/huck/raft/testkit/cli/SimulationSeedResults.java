@@ -6,7 +6,9 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -61,6 +63,13 @@ final class SimulationSeedResults {
 
     long events() {
         return all().mapToLong(SimulationResult::events).sum();
+    }
+
+    /** Returns the sums of the runs' counts, by their names. */
+    Map<String, Long> counts() {
+        Map<String, Long> sums = new TreeMap<>();
+        all().forEach(outcome -> outcome.counts().forEach((name, count) -> sums.merge(name, count, Long::sum)));
+        return sums;
     }
 
     /** A hash over the runs' hashes, in the order of seeds. */

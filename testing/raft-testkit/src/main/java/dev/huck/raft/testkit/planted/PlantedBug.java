@@ -59,12 +59,20 @@ final class PlantedBug {
         if (needs.isEmpty()) {
             return true;
         }
-        SimulationRunProfile profile = SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all());
+        SimulationRunProfile profile = SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all(), needsGroups());
         return needs.stream().allMatch(profile::has);
+    }
+
+    /** Returns whether only runs with several groups reveal the bug. */
+    boolean needsGroups() {
+        return needs.contains("groups");
     }
 
     /** Returns the run to try: with the state in the heap, unless the bug needs a state on disk. */
     SimulationRunSpec adapt(SimulationRunSpec spec) {
+        if (needsGroups()) {
+            return spec.withGroups(true);
+        }
         return needs.contains(SimFaultKind.DISK_STATE.label()) ? spec : spec.without(SimFaultKind.DISK_STATE);
     }
 

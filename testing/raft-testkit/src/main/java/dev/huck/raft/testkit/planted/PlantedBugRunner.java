@@ -74,10 +74,11 @@ public final class PlantedBugRunner {
      *
      * @param only the bugs' names, separated by commas; empty for all
      * @param report the file to write the table to; null for none
+     * @param onlyGroups whether to skip the bugs that runs with one group reveal
      * @return whether all bugs were found and the real code passed with the same seeds
      * @throws IOException when the sources can't be read, or the table not written
      */
-    public boolean run(String only, @Nullable Path report) throws IOException {
+    public boolean run(String only, @Nullable Path report, boolean onlyGroups) throws IOException {
         FailingSeed broken = runSeed(load(Map.of()), 1);
         if (broken != null) {
             out.println("seed 1 fails even without a planted bug: " + broken.violation);
@@ -86,7 +87,7 @@ public final class PlantedBugRunner {
         PlantedBugReport table = new PlantedBugReport();
         boolean all = true;
         for (PlantedBug bug : only.isEmpty() ? bugs() : named(only)) {
-            all &= isFound(bug, table);
+            all &= (onlyGroups && !bug.needsGroups()) || isFound(bug, table);
             out.flush();
         }
         out.println("planted=" + table.planted() + " found=" + table.found() + " median=" + table.median());

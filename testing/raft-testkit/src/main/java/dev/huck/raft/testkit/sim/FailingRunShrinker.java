@@ -92,7 +92,9 @@ public final class FailingRunShrinker {
     private void shrinkDuration() {
         long millis = best.millis();
         if (millis == 0) {
-            millis = SimulationRunProfile.draw(new SimWorld(best.seed(), null), best.faults()).faultPhaseNanos / MILLI;
+            millis = SimulationRunProfile.draw(new SimWorld(best.seed(), null), best.faults(), best.hasGroups())
+                            .faultPhaseNanos
+                    / MILLI;
         }
         while (millis > 1 && improves(best.withMillis(millis / 2))) {
             millis /= 2;

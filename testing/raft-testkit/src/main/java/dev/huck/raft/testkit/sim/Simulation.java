@@ -9,6 +9,8 @@ import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.faults.FaultScheduler;
+import dev.huck.raft.testkit.sim.faults.GroupOperator;
+import dev.huck.raft.testkit.sim.faults.GroupStall;
 import dev.huck.raft.testkit.sim.faults.MinorityOutage;
 import dev.huck.raft.testkit.sim.faults.SimOperator;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
@@ -53,6 +55,8 @@ public final class Simulation {
     private static final long OUTAGE_NANOS = 3 * ELECTION;
 
     private static final long AFTER_OUTAGE_NANOS = 2 * ELECTION;
+    /** The time allowed for all moves, which may have to wait for a node to be removed and to join again. */
+    private static final long MOVES_NANOS = 60_000 * MILLI;
     /** The limit of events in a run, many times more than the busiest run needs. */
     private static final long MAX_EVENTS = 2_000_000;
 
@@ -80,7 +84,7 @@ public final class Simulation {
     }
 
     Simulation(SimulationRunSpec spec, SimNodeFactory factory, @Nullable Consumer<String> trace) {
-        this(spec, factory, Simulation::application, trace);
+        this(spec, factory, null, trace);
     }
 
     /** Creates the application of a cluster. */
@@ -89,26 +93,32 @@ public final class Simulation {
                 SimWorld world, SimulationRunProfile profile, InvariantChecker invariants, List<SimHost> hosts);
     }
 
+    /** @param applications null for the simulator's own state machines and clients */
     Simulation(
             SimulationRunSpec spec,
             SimNodeFactory factory,
-            ApplicationFactory applications,
+            @Nullable ApplicationFactory applications,
             @Nullable Consumer<String> trace) {
         world = new SimWorld(spec.seed(), trace);
-        profile = SimulationRunProfile.draw(world, spec.faults());
+        profile = SimulationRunProfile.draw(world, spec.faults(), spec.hasGroups());
         chaosNanos =
                 spec.millis() == 0 ? profile.faultPhaseNanos : Math.min(profile.faultPhaseNanos, spec.millis() * MILLI);
         invariants =
                 new InvariantChecker(world, profile.durability, profile.syncWindow(), profile.isDriftWithinBound());
         cluster = new SimCluster(world, profile, factory, invariants);
-        application = applications.make(world, profile, invariants, cluster.hosts());
+        application = applications != null
+                ? applications.make(world, profile, invariants, cluster.hosts())
+                : defaultApplication();
         cluster.application(application);
         operator = new SimOperator(world, cluster);
         faults = new FaultScheduler(world, cluster, profile, spec, operator, application);
     }
 
-    private static SimApplication application(
-            SimWorld world, SimulationRunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
+    private SimApplication defaultApplication() {
+        List<SimHost> hosts = cluster.hosts();
+        if (profile.hasGroups) {
+            return new GroupRegisterApplication(world, profile, invariants, cluster);
+        }
         if (profile.lists) {
             return UserStateMachineSimApplication.ofLists(world, profile, hosts);
         }
@@ -149,7 +159,8 @@ public final class Simulation {
                 world.now(),
                 invariants.leaders(),
                 application.answeredCount(),
-                cluster.losses());
+                cluster.losses(),
+                cluster.groups().counts());
     }
 
     private void runPhases() {
@@ -166,12 +177,15 @@ public final class Simulation {
             heal();
         }
         if (runUntil(cluster.health()::hasLeader, TEN_ELECTIONS, "no leader within ten election timeouts of healing")
+                && (!profile.hasGroups || groupsSettle())
                 && converges()) {
             long settledAt = world.now();
             application.verify();
             // A bare quorum needs all its nodes, so no minority can be disconnected from it.
-            if (world.violation() == null && !isBareQuorum) {
-                checkMinorityOutage();
+            if (world.violation() == null && !isBareQuorum && (!profile.hasGroups || world.random("end").chance(0.2))) {
+                if (!profile.hasGroups) {
+                    checkMinorityOutage();
+                }
                 tryRunUntil(() -> world.now() > settledAt + REQUEST_DRAIN_NANOS, REQUEST_DRAIN_NANOS);
                 cluster.checkAllMemoryReleased();
             }
@@ -240,8 +254,35 @@ public final class Simulation {
         }
         world.trace(-1, isBareQuorum ? "only a bare quorum is healed" : "everything is healed");
         cluster.heal();
-        application.finish();
+        if (profile.hasGroups) {
+            everySecond(faults.groupOperator()::repair);
+        } else {
+            application.finish();
+        }
         everySecond(isBareQuorum ? operator::probeDownedLeaders : operator::repairMembership);
+    }
+
+    /** Waits for the end of all moves, and may then stall a group. The clients go on until then. */
+    private boolean groupsSettle() {
+        GroupOperator groups = faults.groupOperator();
+        BooleanSupplier isSettled = () -> cluster.health().haveAllJoined() && groups.unsettled() == null;
+        if (!tryRunUntil(isSettled, MOVES_NANOS)) {
+            world.violated("every move ends", groups.unsettled() + cluster.health().describeNodes());
+            return false;
+        }
+        GroupStall stall = new GroupStall(world, cluster);
+        if (profile.rate(SimFaultKind.GROUP_STALL) > 0
+                && runUntil(
+                        () -> stall.areLeadersStable(ELECTION) && isSettled.getAsBoolean(),
+                        TEN_ELECTIONS,
+                        "the leaders of the groups do not stabilise")
+                && stall.begin(2 * ELECTION)) {
+            profile.happened(SimFaultKind.GROUP_STALL);
+            tryRunUntil(() -> false, 2 * ELECTION);
+            stall.check();
+        }
+        application.finish();
+        return world.violation() == null;
     }
 
     private void everySecond(Runnable work) {
@@ -265,7 +306,9 @@ public final class Simulation {
     }
 
     private boolean isSettled() {
-        return application.isFinished() && cluster.health().isConverged();
+        return application.isFinished()
+                && cluster.health().isConverged()
+                && (!profile.hasGroups || cluster.groups().areConverged());
     }
 
     private boolean runUntil(BooleanSupplier reached, long within, String otherwise) {

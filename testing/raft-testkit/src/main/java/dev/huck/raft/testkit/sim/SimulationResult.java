@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaders number of terms with a leader
  * @param operations number of clients' operations that were answered and took effect
  * @param losses number of power failures that lost written data
+ * @param counts how often each kind of event has happened to groups
  */
 public record SimulationResult(
         @Nullable String violation,
@@ -20,4 +22,5 @@ public record SimulationResult(
         long virtualNanos,
         int leaders,
         int operations,
-        int losses) {}
+        int losses,
+        Map<String, Long> counts) {}

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class SimulationSeedLedgerTest {
     private static SimulationSeedResults outcomes(long from, int count) {
         SimulationSeedResults outcomes = new SimulationSeedResults(from, count);
         for (long seed = from; seed < from + count; seed++) {
-            outcomes.put(seed, new SimulationResult(seed == 3 ? "broken" : null, 10, seed, 0, 0, 0, 0));
+            outcomes.put(seed, new SimulationResult(seed == 3 ? "broken" : null, 10, seed, 0, 0, 0, 0, Map.of()));
         }
         return outcomes;
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegisterWorkload {
     private static final long SEARCH_STEPS = 200_000;
-    private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE) ");
+    private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE|NOTFOUND) ");
 
     private final SimWorld world;
     private final SimulationRunProfile profile;
@@ -42,10 +42,23 @@ public final class RegisterWorkload {
     private final List<SimClientOperation> operations = new ArrayList<>();
     private final List<List<SimClientOperation>> sessions = new ArrayList<>();
     private int done;
-    private int connections;
+    private final WorkloadNumbers numbers;
+    private final int tag;
     private boolean closed;
 
     public RegisterWorkload(SimWorld world, SimulationRunProfile profile, StateMachineSafetyCheck applied) {
+        this(world, profile, applied, new WorkloadNumbers(), 0);
+    }
+
+    /** @param tag with which the state machines of this workload's group reply */
+    RegisterWorkload(
+            SimWorld world,
+            SimulationRunProfile profile,
+            StateMachineSafetyCheck applied,
+            WorkloadNumbers numbers,
+            int tag) {
+        this.numbers = numbers;
+        this.tag = tag;
         this.world = world;
         this.profile = profile;
         this.applied = applied;
@@ -54,7 +67,7 @@ public final class RegisterWorkload {
     }
 
     int newConnection() {
-        return ++connections;
+        return numbers.nextConnection();
     }
 
     /** Number of answered operations that took effect. */
@@ -121,9 +134,24 @@ public final class RegisterWorkload {
 
     private SimClientOperation next(int connection, OperationType kind, int key, Consistency consistency, long floor) {
         SimClientOperation operation =
-                new SimClientOperation(operations.size() + 1, connection, kind, key, world.now(), consistency, floor);
+                new SimClientOperation(numbers.nextOperation(), connection, kind, key, world.now(), consistency, floor);
         operations.add(operation);
         return operation;
+    }
+
+    /** Records an operation that was sent earlier, when its group was not known yet. */
+    SimClientOperation adopt(SimClientOperation sent) {
+        long floor = sent.consistency == Consistency.LOW ? 0 : realTime.minPosition(Consistency.LOW, sent.invoked, 0);
+        SimClientOperation operation = new SimClientOperation(
+                sent.id, sent.connection, sent.kind, sent.key, sent.invoked, sent.consistency, floor);
+        operation.outcome = sent.outcome;
+        operations.add(operation);
+        return operation;
+    }
+
+    /** Whether a write has taken effect in this workload's group. */
+    boolean hasApplied(SimClientOperation operation) {
+        return applied.positionOf(operation.id) != 0;
     }
 
     /** Returns the highest log position that any client has seen. */
@@ -144,7 +172,10 @@ public final class RegisterWorkload {
                 operation.outcome = OperationOutcome.UNKNOWN;
                 return;
             }
-            operation.position = position;
+            if (position >>> RegisterMachine.TAG_SHIFT != tag) {
+                world.violated("no reply from another group", operation + " is answered by another group");
+            }
+            operation.position = position & ((1L << RegisterMachine.TAG_SHIFT) - 1);
             operation.value = in.getLong();
             operation.outcome = OperationOutcome.DONE;
             done++;
@@ -156,7 +187,8 @@ public final class RegisterWorkload {
         operation.outcome = outcome(operation, reply.text() == null ? "" : reply.text());
     }
 
-    private OperationOutcome outcome(SimClientOperation operation, String text) {
+    /** Returns what an error says about its operation. */
+    OperationOutcome outcome(SimClientOperation operation, String text) {
         boolean denied = operation.kind == OperationType.DENY && text.equals("DENIED always");
         boolean broken = operation.kind == OperationType.BREAK && text.startsWith("ERR internal error at index ");
         if (denied || broken) {
@@ -182,6 +214,7 @@ public final class RegisterWorkload {
         if (closed) {
             return;
         }
+        operations.sort(Comparator.comparingLong(operation -> operation.id));
         new WriteOutcomeCheck(world::violated, applied).check(operations);
         new ConnectionOrderCheck(world::violated, applied).check(operations);
         new ReplyValueCheck(world::violated, applied).check(operations);

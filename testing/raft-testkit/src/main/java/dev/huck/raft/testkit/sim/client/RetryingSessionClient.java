@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,10 @@ public final class RetryingSessionClient extends ReconnectingClient {
     private boolean isFinishing;
     private boolean finished;
     private @Nullable SimClientOperation last;
+    /** The group to select on each connection; null for the default group. */
+    private @Nullable String group;
+    /** When the command that selects the group was sent; negative unless that command is unanswered. */
+    private long selectingSince = -1;
 
     private record SentAttempt(@Nullable SimClientOperation operation, long at) {}
 
@@ -53,6 +58,17 @@ public final class RetryingSessionClient extends ReconnectingClient {
         super(world, hosts, "session client " + number, 1_000 + number, world.random("session client " + number));
         this.workload = workload;
         this.profile = profile;
+    }
+
+    /** Makes the client use a group, whose name no other group of the run may have. Call before the start. */
+    public void select(String name) {
+        group = name;
+    }
+
+    /** Makes the client send nothing more, because its group has been dropped. */
+    public void giveUp() {
+        finished = true;
+        disconnect();
     }
 
     /** Makes the client stop dropping replies, and send only one last write, which must succeed. */
@@ -71,11 +87,12 @@ public final class RetryingSessionClient extends ReconnectingClient {
             return;
         }
         SentAttempt oldest = sent.peek();
-        if (oldest != null && world.now() - oldest.at > REPLY_TIMEOUT_NANOS) {
+        long since = oldest == null ? selectingSince : oldest.at;
+        if (since >= 0 && world.now() - since > REPLY_TIMEOUT_NANOS) {
             disconnect();
         }
         SimConnection open = ensureConnected();
-        if (open == null) {
+        if (open == null || selectingSince >= 0) {
             scheduleSoon();
             return;
         }
@@ -137,6 +154,10 @@ public final class RetryingSessionClient extends ReconnectingClient {
     void onConnected() {
         // Unanswered commands are sent first, in order.
         retry = true;
+        if (group != null) {
+            selectingSince = world.now();
+            Objects.requireNonNull(connection()).send(List.of(Command.of("raft", "group", "use", group)), 0);
+        }
     }
 
     @Override
@@ -147,11 +168,19 @@ public final class RetryingSessionClient extends ReconnectingClient {
             }
         }
         sent.clear();
+        selectingSince = -1;
     }
 
     @Override
     public void replied(SimConnection from, List<SimReply> replies) {
         if (from != connection()) {
+            return;
+        }
+        if (selectingSince >= 0) {
+            selectingSince = -1;
+            if (replies.get(0).isError()) {
+                disconnect();
+            }
             return;
         }
         if (!isFinishing && random.chance(profile.sessions.replyLossRate())) {
@@ -228,7 +257,7 @@ public final class RetryingSessionClient extends ReconnectingClient {
         String text = String.valueOf(reply.text());
         String code = text.substring(0, Math.max(0, text.indexOf(' ')));
         switch (code) {
-            case "TRY", "CLUSTERDOWN", "BUSY", "GAP" -> {}
+            case "TRY", "CLUSTERDOWN", "BUSY", "GAP", "NOTFOUND" -> {}
             case "UNKNOWN", "MACHINE" -> possiblyExecuted.add(operation);
             case "NOSESSION" -> onSessionEnded();
             default -> world.violated("answers", operation + " is answered '" + text + "'");

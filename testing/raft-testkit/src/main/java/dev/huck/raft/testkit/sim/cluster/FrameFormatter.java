@@ -5,13 +5,28 @@ import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Formats a peer frame as readable text for the trace. */
 final class FrameFormatter {
     private FrameFormatter() {}
 
     static String describe(byte[] frame) {
+        long group = SimFrames.groupOf(frame);
+        if (group == SimFrames.BUNDLE) {
+            return SimFrames.parts(frame).stream().map(FrameFormatter::describe).collect(Collectors.joining(" + "));
+        }
+        if (group == SimFrames.RELAY) {
+            ByteBuffer in = ByteBuffer.wrap(frame).position(SimFrames.HEADER_BYTES);
+            return "relay frame of type " + in.get() + " link " + in.getLong() + " token " + in.getLong() + " number "
+                    + in.getLong() + " acknowledging " + in.getLong();
+        }
+        return (group == 0 ? "" : "for group " + group + " ") + describeMessage(frame);
+    }
+
+    private static String describeMessage(byte[] frame) {
         PeerMessage message;
         try {
             message = PeerCodec.decode(frame).message();

@@ -61,6 +61,10 @@ final class HostIoModel implements SimIoModel {
         if (trouble.isStuck() && isOnDisk(thread)) {
             return FOREVER_NANOS;
         }
+        long stalled = process.stallNanos(thread);
+        if (stalled > 0) {
+            return stalled;
+        }
         if (calm.getAsBoolean()) {
             return 0;
         }
@@ -68,14 +72,19 @@ final class HostIoModel implements SimIoModel {
             long slow = profile.happens(random, SimFaultKind.SLOW_DISK) ? random.exponential(1_000_000 * MICRO) : 0;
             return untilCalm.applyAsLong(slow + trouble.takeHang());
         }
-        boolean isSlow = thread.equals("machine") && profile.happens(random, SimFaultKind.SLOW_MACHINE);
+        boolean isSlow = (thread.equals("machine") || thread.startsWith("group-machine"))
+                && profile.happens(random, SimFaultKind.SLOW_MACHINE);
         return isSlow ? untilCalm.applyAsLong(random.exponential(500_000 * MICRO)) : 0;
     }
 
     private static boolean isOnDisk(String thread) {
         return switch (thread) {
             case "log", "files", "snapshots" -> true;
-            default -> false;
+            default ->
+                thread.equals("replicas")
+                        || thread.startsWith("group-log")
+                        || thread.startsWith("group-files")
+                        || thread.startsWith("group-snapshots");
         };
     }
 

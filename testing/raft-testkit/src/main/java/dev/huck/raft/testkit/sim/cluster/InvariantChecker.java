@@ -56,6 +56,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
     private static final long CONTACT_SINCE_SEND_NANOS = 3_000_000_000L;
 
     private final SimWorld world;
+    private final InvariantViolationReporter report;
     private final Durability durability;
     private final long syncWindow;
     private final boolean leasesHold;
@@ -125,21 +126,31 @@ public final class InvariantChecker implements SimLog.LogObserver {
      * @param leasesHold whether clocks are accurate enough for leases
      */
     public InvariantChecker(SimWorld world, Durability durability, long syncWindow, boolean leasesHold) {
+        this(world, world::violated, durability, syncWindow, leasesHold);
+    }
+
+    InvariantChecker(
+            SimWorld world,
+            InvariantViolationReporter report,
+            Durability durability,
+            long syncWindow,
+            boolean leasesHold) {
         this.world = world;
+        this.report = report;
         this.leasesHold = leasesHold;
         this.syncWindow = syncWindow;
         this.durability = durability;
-        this.elections = new ElectionSafety(world::violated);
-        this.completeness = new LeaderCompleteness(world::violated, committed);
-        this.commits = new CommitSafetyCheck(world::violated, this::holds, committed);
-        this.kept = new CommittedTruncationCheck(world::violated, committed);
-        this.matching = new LogMatchingCheck(world::violated);
-        this.configurations = new ConfigurationSafetyCheck(world::violated, committed);
-        this.rules = new MembershipChangeCheck(world::violated);
-        this.caughtUp = new VoterCatchUpCheck(world::violated, committed, this::last, CATCH_UP_NANOS);
-        this.votes = new VoteOncePerTerm(world::violated);
-        this.leases = new LeaseSafetyCheck(world::violated);
-        this.applied = new StateMachineSafetyCheck(world::violated, committed);
+        this.elections = new ElectionSafety(report);
+        this.completeness = new LeaderCompleteness(report, committed);
+        this.commits = new CommitSafetyCheck(report, this::holds, committed);
+        this.kept = new CommittedTruncationCheck(report, committed);
+        this.matching = new LogMatchingCheck(report);
+        this.configurations = new ConfigurationSafetyCheck(report, committed);
+        this.rules = new MembershipChangeCheck(report);
+        this.caughtUp = new VoterCatchUpCheck(report, committed, this::last, CATCH_UP_NANOS);
+        this.votes = new VoteOncePerTerm(report);
+        this.leases = new LeaseSafetyCheck(report);
+        this.applied = new StateMachineSafetyCheck(report, committed);
     }
 
     /**
@@ -262,7 +273,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         boolean isFirst = before == null;
         if (before == null) {
             before = new ProcessChecks(
-                    running, world::violated, "n" + (process.host().number() + 1), syncWindow);
+                    running, report, "n" + (process.host().number() + 1), syncWindow);
             while (watched.size() <= process.number()) {
                 watched.add(null);
             }
@@ -299,7 +310,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
             before.appendOnly.observe(core);
         }
         if (core.term() >= ForeignClusterFrameFactory.FIRST_TERM) {
-            world.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
+            report.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
         }
         if (process.isAlive() && core.role() == Role.LEADER) { // After a crash, the log may have changed.
             SimLog log = process.host().log();
@@ -315,7 +326,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         // Before the commit index is checked: a node that was just elected has not committed anything in its term.
         if (hasCoreChanged && elections.observe(core)) {
             if (world.isTraced()) {
-                world.trace(process.host().number(), "LEADS term " + core.term());
+                world.trace(process.host().number(), "LEADS term " + core.term() + " as store " + core.storeId());
             }
             process.allowSnapshots();
             completeness.elected(core);
@@ -351,7 +362,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
     /** A node would survive this mistake by fetching all data again, and so it would pass for damage of its disk. */
     private void checkCompaction(SimHost host, long base) {
         if (host.stateFolder().isUsed() && base > host.durableSnapshot()) {
-            world.violated(
+            report.violated(
                     "compact only what is durable",
                     "n" + (host.number() + 1) + " compacts its log up to entry " + base
                             + ", and its state is durable up to entry " + host.durableSnapshot());
@@ -390,7 +401,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         for (LogPosition at : host.forgotten()) {
             boolean isCommitted = at.index() <= committed.last() && committed.term(at.index()) == at.term();
             if (isCommitted && !host.holdsDurably(at.index(), at.term())) {
-                world.violated(
+                report.violated(
                         "recovering",
                         "n" + (host.number() + 1) + " votes again, and committed entry " + at
                                 + " that it had acknowledged is not on its disk");

@@ -11,6 +11,7 @@ import dev.huck.raft.testkit.sim.world.SimLog;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares sent messages with the sender's disk: a vote or an entry must be durable before a message acknowledges it
@@ -27,14 +28,15 @@ final class PersistBeforeSendCheck {
         this.votes = votes;
     }
 
-    /** Checks a frame that is being sent. */
-    void sent(SimProcess from, byte[] frame) {
+    /** Checks a frame that is being sent, and returns its message; null if it has none. */
+    @Nullable
+    PeerMessage sent(SimProcess from, byte[] frame) {
         PeerMessage message;
         try {
             message = PeerCodec.decode(frame).message();
         } catch (MalformedFrameException e) {
             world.violated("frames", "a node sends an undecodable frame: " + e.getMessage());
-            return;
+            return null;
         }
         if (message instanceof RaftMessage.RequestVote request) {
             vote(from, request.from(), request.term(), request.from());
@@ -46,6 +48,7 @@ final class PersistBeforeSendCheck {
         } else if (message instanceof RaftMessage.SnapshotReply reply && reply.done()) {
             acknowledged(from, reply.match(), reply);
         }
+        return message;
     }
 
     private void vote(SimProcess from, long voter, long term, long candidate) {

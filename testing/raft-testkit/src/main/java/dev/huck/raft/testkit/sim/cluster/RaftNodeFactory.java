@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
@@ -19,6 +20,11 @@ public final class RaftNodeFactory implements SimNodeFactory {
     @Override
     public SimNodeHandle open(NodeEnvironment environment, Options options, Supplier<? extends Machine> machine) {
         return new RaftNodeHandle(RaftNode.open(environment, options, machine));
+    }
+
+    /** Returns the handle of a replica, from {@link Groups#replica}. */
+    static SimNodeHandle handleOf(Node replica) {
+        return new RaftNodeHandle((RaftNode) replica);
     }
 
     private static final class RaftNodeHandle implements SimNodeHandle {

@@ -1,16 +1,33 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.testkit.sim.machine.CrashableStore;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
 public interface SimApplication {
     /** Creates a state machine for a process. */
     Machine machine(SimProcess process, StateMachineFaultInjector trouble);
+
+    /** Changes the options of a node that starts, for example to register kinds of state machines. */
+    default void configure(SimProcess process, Options.Builder options) {}
+
+    /** The name and the kind of a group that the operator is about to create. */
+    record NewGroup(String name, String kind) {}
+
+    /**
+     * Chooses the next group to create; null for none. The operator drops only the groups that it has created.
+     *
+     * @param existing the names of the groups that exist
+     */
+    default @Nullable NewGroup nextGroup(List<String> existing, SimRandom random) {
+        return null;
+    }
 
     /** Returns the store of a process whose state machine keeps its own state on disk; otherwise null. */
     default @Nullable CrashableStore store(SimProcess process, Machine machine) {

@@ -3,7 +3,9 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -56,6 +58,7 @@ public final class SimCluster {
     private final BareQuorumFault bareQuorum;
     private final StateMachineCorruptionFault corruption;
     private final DataLossBudget budget;
+    private final SimGroups groups;
     private @Nullable SimHost slowest;
     private @Nullable SimApplication application;
     private boolean faultsEnded;
@@ -78,6 +81,7 @@ public final class SimCluster {
         this.backupRollback = new DiskRollbackFault(world, this, invariants);
         this.bareQuorum = new BareQuorumFault(world, this, profile, invariants);
         this.budget = new DataLossBudget(hosts, invariants, corruption);
+        this.groups = new SimGroups(world, profile, this, invariants);
         SimRandom clocks = world.random("clocks");
         boolean atTheBound = profile.rate(SimFaultKind.LEASE) > 0
                 && profile.rate(SimFaultKind.DRIFT) > 0
@@ -105,9 +109,22 @@ public final class SimCluster {
             hosts.add(host);
         }
         this.network = new SimNetwork(world, hosts, profile, corruption);
-        network.sendObserver(
-                new PersistBeforeSendCheck(world, invariants.votes(), profile.durability == Durability.HIGH)::sent);
-        network.receiveObserver(invariants::onFrameReceived);
+        PersistBeforeSendCheck persistence =
+                new PersistBeforeSendCheck(world, invariants.votes(), profile.durability == Durability.HIGH);
+        network.sendObserver((from, frame) -> {
+            if (isForGroups(frame)) {
+                groups.sent(from, frame);
+            } else {
+                persistence.sent(from, frame);
+            }
+        });
+        network.receiveObserver((by, from, frame, left) -> {
+            if (isForGroups(frame)) {
+                groups.received(by, from, frame, left);
+            } else {
+                invariants.onFrameReceived(by, from, left);
+            }
+        });
         this.memory = new MemoryUseChecker(world, profile);
         world.observer(event -> {
             // A timer only schedules a task; the node acts in that task.
@@ -115,8 +132,32 @@ public final class SimCluster {
                 boolean isCoreAtWork = event.isTaskOf("loop"); // Only the Raft thread changes the core.
                 invariants.afterEvent(event.process, isCoreAtWork);
                 memory.after(event.process, isCoreAtWork);
+                if (profile.hasGroups) {
+                    groups.afterEvent(event.process);
+                }
             }
         });
+    }
+
+    private boolean isForGroups(byte[] frame) {
+        return profile.hasGroups && SimFrames.groupOf(frame) != 0;
+    }
+
+    /** Whether the cluster may have groups other than the default group. */
+    public boolean hasGroups() {
+        return profile.hasGroups;
+    }
+
+    public SimGroups groups() {
+        return groups;
+    }
+
+    int nextProcessNumber() {
+        return processes++;
+    }
+
+    SimIoModel ioModel(SimProcess process) {
+        return new HostIoModel(world, process, profile, disks, () -> faultsEnded, this::capToFaultPhase);
     }
 
     /** Sets the application. Call before the first node starts. */
@@ -266,7 +307,7 @@ public final class SimCluster {
             world.trace(
                     host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));
         }
-        HostIoModel io = new HostIoModel(world, process, profile, disks, () -> faultsEnded, this::capToFaultPhase);
+        SimIoModel io = ioModel(process);
         double late = profile.rate(SimFaultKind.LATE_TIMERS);
         if (late > 0) {
             // Recorded at once, because dozens of timers fire per second and some will be late.
@@ -275,9 +316,11 @@ public final class SimCluster {
         SimEnvironment environment = new SimEnvironment(
                 world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));
         process.run("open", () -> {
+            Options.Builder options = setup.options(host, event -> corruption.onNodeEvent(process, event));
+            application().configure(process, options);
             SimNodeHandle node = factory.open(
-                    environment,
-                    setup.options(host, event -> corruption.onNodeEvent(process, event)),
+                    profile.hasGroups ? new GroupHostEnvironment(environment, this, world, profile, process) : environment,
+                    options.build(),
                     machines(process, io));
             process.opened(node);
         });
@@ -430,7 +473,7 @@ public final class SimCluster {
         invariants.onProcessDied(process);
         // After a failed sync, lost data stays visible until the host reboots. The operator may or may not reboot it.
         boolean troubled = process.hasDiskFailed()
-                && (host.disk().hasLostTopFolderNames() || hasUnrecordedSyncFailure(host) || random.nextBoolean());
+                && (profile.hasGroups || host.disk().hasLostTopFolderNames() || hasUnrecordedSyncFailure(host) || random.nextBoolean());
         boolean powerCut = troubled || (wanted && (!isCountedWhenWritten() || budget.mayLoseData(host)));
         boolean founding = host.log().last().index() > 0;
         boolean lost = powerCut && host.powerCut(isCountedWhenWritten());
@@ -446,6 +489,26 @@ public final class SimCluster {
         List<SimConnection> open = List.copyOf(process.connections());
         process.connections().clear();
         open.forEach(connection -> connection.cut(!powerCut || random.nextBoolean()));
+        if (profile.hasGroups && !powerCut) {
+            reportUnreachable(host.address());
+        }
+    }
+
+    /** Lets some nodes notice that a process has ended, which ends their relay's links at once. */
+    private void reportUnreachable(String address) {
+        for (SimHost host : hosts) {
+            SimProcess process = host.process();
+            Gateway gateway = process == null ? null : process.gateway();
+            if (process != null && gateway != null && random.nextBoolean()) {
+                world.scheduleAt(
+                        world.now() + random.nextLong(50_000 * MICRO),
+                        EventType.CONNECTION,
+                        host.number(),
+                        3,
+                        process,
+                        () -> process.run("network", () -> gateway.unreachable(address)));
+            }
+        }
     }
 
     /**
@@ -482,6 +545,7 @@ public final class SimCluster {
 
     private void resume(SimProcess process) {
         invariants.onProcessResumed(process);
+        groups.onProcessResumed(process);
         process.resume();
     }
 
@@ -536,6 +600,7 @@ public final class SimCluster {
     public void wipe(SimHost host) {
         host.machineMax(2); // New nodes must support the versions that may be in use.
         invariants.wiped(host);
+        host.replicaFolders().names().forEach(name -> groups.lose(host, name));
         host.wipe(invariants);
     }
 

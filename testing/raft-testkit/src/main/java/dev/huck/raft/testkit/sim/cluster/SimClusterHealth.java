@@ -42,6 +42,25 @@ public final class SimClusterHealth {
         return true;
     }
 
+    /** Whether every host runs a node that is in the leader's committed configuration, and is not being stopped. */
+    public boolean haveAllJoined() {
+        SimHost leader = cluster.leader();
+        ConsensusView leading = leader == null ? null : cluster.core(leader);
+        if (leading == null
+                || leading.configuration().isJoint()
+                || leading.configuration().index() > leading.commitIndex()) {
+            return false;
+        }
+        return cluster.hosts().stream().allMatch(host -> {
+            ConsensusView core = cluster.core(host);
+            SimProcess process = host.process();
+            return core != null
+                    && process != null
+                    && !process.isStopping()
+                    && leading.configuration().member(core.storeId()) != null;
+        });
+    }
+
     /** Whether there is a leader that a quorum follows. */
     public boolean hasLeader() {
         SimHost leader = cluster.leader();

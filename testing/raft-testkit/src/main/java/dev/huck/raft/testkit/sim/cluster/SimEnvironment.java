@@ -22,7 +22,7 @@ import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
 
 /** The simulated clock, threads, disk and transport that a node's process gets instead of the real ones. */
-final class SimEnvironment implements NodeEnvironment {
+class SimEnvironment implements NodeEnvironment {
     private final SimWorld world;
     private final SimProcess process;
     private final SimNetwork network;
@@ -52,6 +52,16 @@ final class SimEnvironment implements NodeEnvironment {
         this.profile = profile;
         this.random = world.random("process " + process.number());
         this.cost = cost;
+    }
+
+    /** Creates the environment of a replica's folder. */
+    SimEnvironment(SimEnvironment node, SimProcess process, SimIoModel cost, Runnable logSetAside) {
+        this(node.world, process, node.network, node.profile, cost, node.lateTimers, logSetAside);
+    }
+
+    /** Creates a copy for a subclass. */
+    SimEnvironment(SimEnvironment original) {
+        this(original, original.process, original.cost, original.logSetAside);
     }
 
     @Override
@@ -87,7 +97,13 @@ final class SimEnvironment implements NodeEnvironment {
     @Override
     public EventThread newThread(String name) {
         SimRandom jitter = world.random("stage " + name + " " + process.number());
-        return new SimEventThread(world, process, name, name.hashCode(), jitter, lateTimers, cost::stall);
+        SimEventThread thread =
+                new SimEventThread(world, process, name, name.hashCode(), jitter, lateTimers, cost::stall);
+        if (name.equals("groups")) {
+            // This thread makes a new replica visible, and the checks must see the replica before its first commit.
+            thread.removeLatency();
+        }
+        return thread;
     }
 
     @Override

@@ -33,10 +33,11 @@ public final class SimNetwork {
 
     /** Observes every frame that is received. */
     interface ReceiveObserver {
-        void heard(SimProcess by, SimProcess from, long left);
+        void heard(SimProcess by, SimProcess from, byte[] frame, long left);
     }
 
     private static final int MAX_OLD_FRAMES = 64;
+    private static final long RECONNECT_NANOS = 50_000_000L;
 
     private final SimWorld world;
     private final Map<String, SimHost> byAddress = new HashMap<>();
@@ -45,6 +46,10 @@ public final class SimNetwork {
     private final long[][] lastArrival;
     private final long[][] clogged;
     private final boolean[][] isolated;
+    /** Frames that have left before this time are lost, because the receiver has closed their link. */
+    private final long[][] reconnectedAt;
+    /** Until when the default group's frames to each host are lost. */
+    private final long[] laggingUntil;
     /** Old frames by target host, to be replayed later. */
     private final List<byte[]>[] old;
 
@@ -68,6 +73,8 @@ public final class SimNetwork {
         this.lastArrival = new long[hosts.size()][hosts.size()];
         this.isolated = new boolean[hosts.size()][hosts.size()];
         this.clogged = new long[hosts.size()][hosts.size()];
+        this.reconnectedAt = new long[hosts.size()][hosts.size()];
+        this.laggingUntil = new long[hosts.size()];
         this.old = newArray(hosts.size());
         hosts.forEach(host -> byAddress.put(host.address(), host));
     }
@@ -107,6 +114,11 @@ public final class SimNetwork {
         clogged[from][to] = Math.max(clogged[from][to], until);
     }
 
+    /** Loses the default group's frames to a host for a while, and no other frames. */
+    public void cutDefaultGroup(SimHost to, long until) {
+        laggingUntil[to.number()] = Math.max(laggingUntil[to.number()], until);
+    }
+
     /** Restores all links and ends all network faults. */
     void heal() {
         for (int from = 0; from < cut.length; from++) {
@@ -128,6 +140,7 @@ public final class SimNetwork {
         int from = sender.host().number();
         int to = target.number();
         if (cut[from][to]
+                || (world.now() < laggingUntil[to] && SimFrames.groupOf(frame) == 0)
                 || (!faultsEnded && profile.happens(random, SimFaultKind.LOSS))
                 || corruption.wouldSpread(sender, frame)) {
             if (world.isTraced()) {
@@ -232,15 +245,31 @@ public final class SimNetwork {
             return;
         }
         Gateway gateway = process.gateway();
-        if (gateway == null) {
+        if (gateway == null || (sender != null && left < reconnectedAt[sender.host().number()][target.number()])) {
             return;
         }
         if (world.isTraced()) {
             world.trace(target.number(), "gets " + FrameFormatter.describe(frame));
         }
         if (sender != null && receiveObserver != null) {
-            receiveObserver.heard(process, sender, left);
+            receiveObserver.heard(process, sender, frame, left);
         }
-        process.run("network", () -> gateway.received(frame));
+        process.run("network", () -> {
+            if (!gateway.received(frame, address -> {}) && sender != null && profile.hasGroups) {
+                closeLink(sender.host(), target, frame);
+            }
+        });
+    }
+
+    /** A transport gives up a link that has led to the wrong node, and all groups lose their frames on that link. */
+    private void closeLink(SimHost from, SimHost to, byte[] frame) {
+        world.trace(to.number(), "closes the link from n" + (from.number() + 1));
+        reconnectedAt[from.number()][to.number()] = world.now() + RECONNECT_NANOS;
+        if (SimFrames.groupOf(frame) != 0) {
+            world.violated(
+                    "a stale frame closes no link",
+                    to.nodeId() + " closes the link from " + from.nodeId() + " because of a frame "
+                            + FrameFormatter.describe(frame));
+        }
     }
 }

@@ -41,7 +41,7 @@ final class SimNodeConfigurer {
         this.troubled = troubled;
         this.machines = world.random("machines");
         this.versions = world.random("versions");
-        this.mixed = versions.chance(0.4);
+        this.mixed = versions.chance(0.4) && !profile.hasGroups;
         this.compresses = world.random("compression").chance(0.3);
     }
 
@@ -78,7 +78,7 @@ final class SimNodeConfigurer {
         return host.isDamaged() || host.disk().names().contains("remnant");
     }
 
-    Options options(SimHost host, NodeListener listener) {
+    Options.Builder options(SimHost host, NodeListener listener) {
         Options.Builder options = Options.builder()
                 .address(host.address())
                 .id(host.nodeId())
@@ -105,7 +105,7 @@ final class SimNodeConfigurer {
         if (join != null) {
             options.join(join).expect(host.expect()).learner(host.isLearner()).readmit(host.isReadmitted());
         }
-        return options.build();
+        return options;
     }
 
     /**

@@ -29,6 +29,8 @@ public final class FaultScheduler {
     private final NetworkPartitions partitions;
     private final LeaseStressScenarios leases;
     private final DiskFaultInjector disks;
+    private final GroupOperator groupOperator;
+    private final ReplicaFaultInjector replicas;
     private final SimApplication application;
     private final List<String> injectedFaults = new ArrayList<>();
     private boolean over;
@@ -42,6 +44,8 @@ public final class FaultScheduler {
             SimApplication application) {
         this.application = application;
         this.disks = new DiskFaultInjector(world, cluster, operator);
+        this.groupOperator = new GroupOperator(world, cluster, operator, application);
+        this.replicas = new ReplicaFaultInjector(world, cluster, operator);
         this.world = world;
         this.cluster = cluster;
         this.profile = profile;
@@ -51,7 +55,14 @@ public final class FaultScheduler {
         this.leases = new LeaseStressScenarios(world, cluster, operator, profile);
     }
 
+    public GroupOperator groupOperator() {
+        return groupOperator;
+    }
+
     public void start() {
+        if (profile.hasGroups) {
+            groupOperator.start();
+        }
         for (SimFaultKind kind : SimFaultKind.values()) {
             if (kind.isScheduled() && profile.rate(kind) > 0) {
                 scheduleNext(kind, 1);
@@ -120,6 +131,10 @@ public final class FaultScheduler {
             case LEASE -> leases.begin(random);
             case BIT_FLIP -> flipBit(random);
             case HANG_UP -> application.hangUp(random);
+            case GROUP_CHANGE -> groupOperator.change(random);
+            case GROUP_REPLICA -> replicas.askReplica(random);
+            case GROUP_LAG -> replicas.delayDirectory(random);
+            case GROUP_FOLDER -> replicas.damageFolder(random);
             default -> throw new IllegalStateException(kind + " is not a scheduled kind of fault");
         };
     }

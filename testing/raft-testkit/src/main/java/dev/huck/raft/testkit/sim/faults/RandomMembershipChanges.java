@@ -35,7 +35,7 @@ final class RandomMembershipChanges {
         if (leader == null || core == null) {
             return false;
         }
-        if (random.nextInt(6) == 0) {
+        if (random.nextInt(6) == 0 && !cluster.hasGroups()) {
             SimHost host = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
             if (host.isUp()
                     && cluster.hosts().stream().allMatch(SimHost::isUp)

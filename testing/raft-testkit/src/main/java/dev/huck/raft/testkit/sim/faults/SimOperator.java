@@ -63,6 +63,17 @@ public final class SimOperator {
                 node -> node.transferLeadership(transferee.address()));
     }
 
+    boolean removeMember(String id) {
+        SimHost leader = cluster.leader();
+        SimProcess process = leader == null ? null : leader.process();
+        if (process == null || cluster.hosts().stream().anyMatch(SimHost::hasPendingFailure)) {
+            return false;
+        }
+        cluster.budget().onChangeRequested(process);
+        return act(leader, "is asked to remove " + id, node -> node.removeMember(id)
+                .whenComplete((done, failure) -> cluster.budget().onChangeAnswered(process)));
+    }
+
     boolean takeSnapshot(SimRandom random) {
         SimHost host = any(random);
         SimProcess process = host.process();
@@ -125,7 +136,7 @@ public final class SimOperator {
      * added again.
      */
     boolean loseDisk(SimHost host) {
-        if (!areOthersIntact(host)) {
+        if (!areOthersIntact(host) || !cluster.groups().mayLose(host)) {
             return false;
         }
         wipeHost(host);

@@ -1,8 +1,10 @@
 package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
@@ -32,6 +34,9 @@ public final class RegisterMachine implements Machine {
     /** Number of keys. */
     public static final int KEYS = 6;
 
+    /** The bits of a reply's position from this one on tell which group has replied. */
+    public static final int TAG_SHIFT = 48;
+
     private static final int SNAPSHOT_PADDING_LONGS = 40;
     private static final byte[] NOTHING = {};
 
@@ -55,6 +60,8 @@ public final class RegisterMachine implements Machine {
     private boolean hasReturnedWrongResult;
 
     private final int newest;
+    private final long tag;
+    private final CommandTable table;
     private int applied;
     private long position;
     private long hash;
@@ -65,6 +72,16 @@ public final class RegisterMachine implements Machine {
      * @param newest the newest state machine version that this instance supports
      */
     public RegisterMachine(StateMachineSafetyCheck history, StateMachineFaultInjector trouble, int newest) {
+        this(history, trouble, newest, 0);
+    }
+
+    /** @param tag identifies the state machine's group in its replies; 0 for the default group */
+    public RegisterMachine(StateMachineSafetyCheck history, StateMachineFaultInjector trouble, int newest, int tag) {
+        this.tag = (long) tag << TAG_SHIFT;
+        // Only a table tells a router which commands are reads, which it may send again.
+        this.table = tag % 2 == 0
+                ? CommandTable.EMPTY
+                : CommandTable.builder().read("get", Arity.atLeast(1), this::get).build();
         this.newest = newest;
         this.history = history;
         this.trouble = trouble;
@@ -111,6 +128,11 @@ public final class RegisterMachine implements Machine {
     @Override
     public VersionRange versions() {
         return new VersionRange(1, newest);
+    }
+
+    @Override
+    public CommandTable commands() {
+        return table;
     }
 
     @Override
@@ -192,7 +214,7 @@ public final class RegisterMachine implements Machine {
         // A wrong reply has the same length as the correct one, because sessions count the bytes of the replies that
         // they cache.
         return ByteBuffer.allocate(16)
-                .putLong(right ? position : -position)
+                .putLong(right ? position | tag : -position)
                 .putLong(value)
                 .array();
     }

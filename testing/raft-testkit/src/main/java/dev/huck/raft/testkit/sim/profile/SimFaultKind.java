@@ -197,7 +197,17 @@ public enum SimFaultKind {
             1 / 6.0,
             1,
             1,
-            "application: the state is in a store on disk, whose commits and restores are interrupted");
+            "application: the state is in a store on disk, whose commits and restores are interrupted"),
+    /** The operator creates, places or drops a group, drains a node, or rebalances. */
+    GROUP_CHANGE(RateUnit.EVERY, 1, 300, 1_000, "groups: one is created, placed or dropped; drain, rebalance, cancel"),
+    /** A replica is asked for a snapshot, or to transfer its leadership. */
+    GROUP_REPLICA(RateUnit.EVERY, 0.6, 500, 3_000, "groups: a replica takes a snapshot, or transfers its leadership"),
+    /** A node's directory of groups lags, while its replicas go on. */
+    GROUP_LAG(RateUnit.EVERY, 0.6, 1_000, 5_000, "groups: a node's directory lags for seconds, while its replicas go on"),
+    /** A replica's folder is lost, or the file that identifies the replica is damaged. */
+    GROUP_FOLDER(RateUnit.EVERY, 0.5, 1_500, 6_000, "groups: a replica's folder is lost, or its file 'replica' is damaged"),
+    /** After healing, the logs and state machines of one group stall on all nodes. */
+    GROUP_STALL(RateUnit.SHARE, 0.25, 1, 1, "groups: after healing, the logs and state machines of one group stall");
 
     /** The unit of a fault kind's rate. */
     private enum RateUnit {
@@ -248,6 +258,15 @@ public enum SimFaultKind {
         return switch (this) {
             case DEAD_DISK, FULL_DISK, ROT, LOST_DISK, CORE -> true;
             default -> false;
+        };
+    }
+
+    /** Whether this kind may occur in the runs with several groups, or in those with one. */
+    public boolean occursIn(boolean hasGroups) {
+        return switch (this) {
+            case GROUP_CHANGE, GROUP_REPLICA, GROUP_LAG, GROUP_FOLDER, GROUP_STALL -> hasGroups;
+            case STRANGER, RACK_CUT, OLD_COPY, NEW_ADDRESSES, MACHINE_ERROR, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
+            default -> true;
         };
     }
 

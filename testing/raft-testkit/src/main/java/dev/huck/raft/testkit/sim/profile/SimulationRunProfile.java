@@ -28,6 +28,8 @@ public final class SimulationRunProfile {
     public int voters = 3;
     /** Number of additional hosts that are not initially members. */
     public int spares;
+    /** Whether the cluster has further groups. */
+    public boolean hasGroups;
     /** The nodes' read consistency. */
     public Consistency consistency = Consistency.HIGH;
     /** The cluster's durability. */
@@ -89,6 +91,11 @@ public final class SimulationRunProfile {
 
     /** Chooses the settings of a run. The allowed kinds of faults do not influence any other setting. */
     public static SimulationRunProfile draw(SimWorld world, Set<SimFaultKind> kinds) {
+        return draw(world, kinds, false);
+    }
+
+    /** Like {@link #draw(SimWorld, Set)}, for a cluster with one group or with several. */
+    public static SimulationRunProfile draw(SimWorld world, Set<SimFaultKind> kinds, boolean hasGroups) {
         SimRandom random = world.random("profile");
         SimulationRunProfile drawn = new SimulationRunProfile();
         boolean rough = random.chance(0.5);
@@ -120,12 +127,33 @@ public final class SimulationRunProfile {
         if (sizes.nextInt(3) == 0) {
             drawn.memory = 1_000 + sizes.nextLong(30_000);
         }
+        if (hasGroups) {
+            drawn.addGroups(world.random("groups"));
+        }
         for (SimFaultKind kind : SimFaultKind.values()) {
             double rate = kind.draw(world.random("rate of " + kind.label()));
             boolean may = kinds.contains(kind) && (drawn.durability == Durability.HIGH || !kind.destroysData());
-            drawn.rate(kind, may ? rate : 0);
+            drawn.rate(kind, may && kind.occursIn(hasGroups) ? rate : 0);
         }
         return drawn;
+    }
+
+    /**
+     * Runs with groups are shorter, because each second has more events. Their durability is {@code HIGH}, because the
+     * limits on data loss are computed only for the default group.
+     */
+    private void addGroups(SimRandom random) {
+        hasGroups = true;
+        voters = 3 + random.nextInt(4 - spares);
+        durability = Durability.HIGH;
+        faultPhaseNanos = 5_000 * MILLI + random.nextLong(5_000 * MILLI);
+        snapshotBytes = 1_000 + random.nextLong(6_000);
+        clients = 2 + random.nextInt(2);
+        thinkNanos = 60 * MILLI + random.nextLong(200 * MILLI);
+        lists = false;
+        queues = false;
+        readers = 0;
+        readSettingsChangeRate = 0;
     }
 
     /**
@@ -160,11 +188,12 @@ public final class SimulationRunProfile {
     /**
      * Whether the run has a feature that most runs lack.
      *
-     * @param what {@code queues}, {@code forward} or the {@linkplain SimFaultKind#label label} of a kind of fault
+     * @param what {@code queues}, {@code groups}, {@code forward} or the {@linkplain SimFaultKind#label label} of a kind of fault
      */
     public boolean has(String what) {
         return switch (what) {
             case "queues" -> queues;
+            case "groups" -> hasGroups;
             case "forward" -> forward;
             default -> rate(SimFaultKind.of(what)) > 0;
         };
@@ -247,7 +276,7 @@ public final class SimulationRunProfile {
     /** Describes the profile for the trace. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder(lists ? "lists; " : queues ? "queues; " : "numbers; ");
+        StringBuilder text = new StringBuilder(hasGroups ? "groups; " : lists ? "lists; " : queues ? "queues; " : "numbers; ");
         text.append(String.format(
                 Locale.ROOT,
                 "%d voters, %d spare; durability %s; reads at %s%s%s%s%s; frames take %.1f ms, syncs %.1f ms; %d"

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param faults the allowed kinds of faults; the run has some of them
  * @param millis maximum duration of the faults in virtual time; 0 for the duration that the seed chooses
  * @param only the single faults to inject, such as {@code crash.3}; null for all
+ * @param hasGroups whether the cluster has further groups
  */
-public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis, @Nullable Set<String> only) {
+public record SimulationRunSpec(
+        long seed, Set<SimFaultKind> faults, long millis, @Nullable Set<String> only, boolean hasGroups) {
 
     /** Makes immutable copies of the sets. */
     public SimulationRunSpec {
@@ -31,12 +33,12 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
 
     /** Returns the complete run of a seed. */
     public static SimulationRunSpec of(long seed) {
-        return new SimulationRunSpec(seed, SimFaultKind.all(), 0, null);
+        return new SimulationRunSpec(seed, SimFaultKind.all(), 0, null, false);
     }
 
     /** Returns the same run with other kinds of faults. */
     public SimulationRunSpec withFaults(Set<SimFaultKind> kinds) {
-        return new SimulationRunSpec(seed, kinds, millis, only);
+        return new SimulationRunSpec(seed, kinds, millis, only, hasGroups);
     }
 
     /** Returns the same run without one kind of faults. */
@@ -50,12 +52,17 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
      * @param maxMillis maximum duration of the faults in milliseconds
      */
     public SimulationRunSpec withMillis(long maxMillis) {
-        return new SimulationRunSpec(seed, faults, maxMillis, only);
+        return new SimulationRunSpec(seed, faults, maxMillis, only, hasGroups);
     }
 
     /** Returns the same run with only some of the single faults. */
     public SimulationRunSpec withOnly(Set<String> occurrences) {
-        return new SimulationRunSpec(seed, faults, millis, occurrences);
+        return new SimulationRunSpec(seed, faults, millis, occurrences, hasGroups);
+    }
+
+    /** Returns the run of the same seed with several groups, or with one. */
+    public SimulationRunSpec withGroups(boolean several) {
+        return new SimulationRunSpec(seed, faults, millis, only, several);
     }
 
     /**
@@ -65,7 +72,7 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
      * @throws IllegalArgumentException if the text is invalid
      */
     public static SimulationRunSpec parse(String text) {
-        String[] words = text.strip().split("\\s+");
+        String[] words = text.replace("--groups", "").strip().split("\\s+");
         Long seed = null;
         SimulationRunSpec spec = of(0);
         for (int i = 0; i < words.length; i += 2) {
@@ -84,7 +91,7 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
         if (seed == null) {
             throw new IllegalArgumentException("'" + text + "' has no --seed");
         }
-        return new SimulationRunSpec(seed, spec.faults, spec.millis, spec.only);
+        return new SimulationRunSpec(seed, spec.faults, spec.millis, spec.only, text.contains("--groups"));
     }
 
     /**
@@ -135,6 +142,9 @@ public record SimulationRunSpec(long seed, Set<SimFaultKind> faults, long millis
     @Override
     public String toString() {
         List<String> words = new ArrayList<>(List.of("--seed", Long.toString(seed)));
+        if (hasGroups) {
+            words.add("--groups");
+        }
         if (!faults.equals(SimFaultKind.all())) {
             words.add("--faults");
             words.add(

@@ -33,6 +33,7 @@ public final class SimEventThread implements EventThread {
     private long busyUntil;
     private boolean stalled;
     private boolean closed;
+    private boolean hasLatency = true;
 
     private record QueuedTask(long since, Runnable task) {}
 
@@ -51,6 +52,11 @@ public final class SimEventThread implements EventThread {
         this.name = name;
         this.number = number;
         this.random = random;
+    }
+
+    /** Makes each task start at the moment at which it is submitted. */
+    public void removeLatency() {
+        hasLatency = false;
     }
 
     @Override
@@ -90,7 +96,7 @@ public final class SimEventThread implements EventThread {
         if (turn != null) {
             turn.cancelled = true;
         }
-        long at = Math.max(inbox.get(0).since, busyUntil) + wakeUpNanos();
+        long at = Math.max(inbox.get(0).since, busyUntil) + (hasLatency ? wakeUpNanos() : 0);
         turn = world.scheduleAt(at, EventType.TASK, process.host().number(), number, process, nextTurn);
     }
 

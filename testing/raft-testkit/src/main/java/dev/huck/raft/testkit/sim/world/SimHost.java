@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** A simulated computer with disks, a clock and at most one running process. */
 public final class SimHost {
     private final int number;
+    /** The host whose clock and disk faults apply: this host, unless this object stands for a replica's folder. */
+    private final SimHost computer;
+
+    private final SimReplicaFolders replicaFolders = new SimReplicaFolders();
     /** The number of the host whose disks this host has: its own number, unless the disks were copied. */
     private int copyOf;
 
@@ -61,11 +65,26 @@ public final class SimHost {
      */
     public SimHost(int number, String address, SimRandom random) {
         this.number = number;
+        this.computer = this;
         this.copyOf = number;
         this.address = address;
         this.random = random;
         this.clockOrigin = random.nextLong(1L << 50);
         this.wallOffset = 1_700_000_000_000_000_000L + random.nextLong(2_000_000_000L);
+    }
+
+    /** Creates an empty folder for a replica. It has its own files and log, and so the checks treat it as a host. */
+    public SimHost(SimHost computer, SimRandom random) {
+        this.number = computer.number;
+        this.computer = computer;
+        this.copyOf = computer.number;
+        this.address = computer.address;
+        this.random = random;
+    }
+
+    /** Returns the folders of the replicas of groups other than the default group. */
+    public SimReplicaFolders replicaFolders() {
+        return replicaFolders;
     }
 
     public int number() {
@@ -181,7 +200,7 @@ public final class SimHost {
     }
 
     public DiskFaultState diskFaults() {
-        return diskFaults;
+        return computer.diskFaults;
     }
 
     public boolean isRotten() {
@@ -297,7 +316,7 @@ public final class SimHost {
     }
 
     public String bootId() {
-        return "boot-" + number + "-" + boot;
+        return "boot-" + number + "-" + computer.boot;
     }
 
     @Nullable
@@ -347,12 +366,12 @@ public final class SimHost {
 
     /** Returns the virtual time so far, minus the time during which the host's processes were paused. */
     public long awakeNanos(long worldNanos) {
-        return worldNanos - pausedNanos;
+        return worldNanos - computer.pausedNanos;
     }
 
     public long monotonic(long worldNanos) {
         // The time is not rounded to milliseconds, because a slow clock would then step back at each millisecond.
-        return clockOrigin + worldNanos * (1_000_000 + clockPpm) / 1_000_000;
+        return computer.clockOrigin + worldNanos * (1_000_000 + computer.clockPpm) / 1_000_000;
     }
 
     /** Converts a duration on this host's clock to virtual time. */
@@ -380,6 +399,7 @@ public final class SimHost {
         suspect |= counted;
         recordLostEntries(before);
         lost |= disk.powerCut(random);
+        lost |= replicaFolders.powerCut(random);
         boot++;
         // The reboot restarts the monotonic clock.
         clockOrigin = random.nextLong(1L << 50);
@@ -541,6 +561,7 @@ public final class SimHost {
     /** Replaces the disks with empty ones. */
     public void wipe(SimLog.LogObserver observer) {
         disk.wipe();
+        replicaFolders.wipe();
         stateFolder = new SimStateFolder();
         configuration = Configuration.EMPTY;
         refusals = 0;

@@ -6,7 +6,9 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,13 @@ public final class SimProcess {
     private Runnable killed = () -> {};
     private boolean mayNeedSnapshots;
 
+    /** This process, unless this object stands for one run of a replica in another process. */
+    private final SimProcess owner;
+
+    private String runningThread = "";
+    /** The end of each thread's stall, by the thread's name. */
+    private final Map<String, Long> stalls = new HashMap<>();
+
     /**
      * @param number a number that is unique in the simulation
      * @param died called when the process dies during an I/O operation, after it is marked as dead
@@ -52,10 +61,44 @@ public final class SimProcess {
         this.host = host;
         this.number = number;
         this.gaveUp = gaveUp;
+        this.owner = this;
         this.gate = new IoCrashInjector(() -> {
             kill();
             died.accept(this);
         });
+    }
+
+    /**
+     * Creates one run of a replica, from the opening of its folder to the closing. It has no events of its own, and dies
+     * with its owner.
+     */
+    public SimProcess(SimProcess owner, SimHost folder, int number) {
+        this.world = owner.world;
+        this.host = folder;
+        this.number = number;
+        this.gaveUp = owner.gaveUp;
+        this.owner = owner;
+        this.gate = owner.gate;
+    }
+
+    /** Ends the run of a replica, while its owner goes on. */
+    public void closeReplica() {
+        alive = false;
+    }
+
+    /** Returns the name of the thread whose task runs now. */
+    public String runningThread() {
+        return owner.runningThread;
+    }
+
+    /** Keeps a thread from starting any task before the given time. */
+    public void stall(String thread, long until) {
+        owner.stalls.merge(thread, until, Math::max);
+    }
+
+    /** Returns for how much longer a thread is stalled. */
+    public long stallNanos(String thread) {
+        return stalls.isEmpty() ? 0 : Math.max(0, stalls.getOrDefault(thread, 0L) - world.now());
     }
 
     public SimHost host() {
@@ -71,7 +114,7 @@ public final class SimProcess {
     }
 
     public boolean isAlive() {
-        return alive;
+        return alive && owner.alive;
     }
 
     /** Marks the process as dead. None of its events happen from now on. */
@@ -225,11 +268,11 @@ public final class SimProcess {
 
     /** Records that a disk operation has failed, so the node is allowed to stop by itself. */
     public void markDiskFailed() {
-        troubled = true;
+        owner.troubled = true;
     }
 
     public boolean hasDiskFailed() {
-        return troubled;
+        return owner.troubled;
     }
 
     /**
@@ -297,6 +340,7 @@ public final class SimProcess {
      * process.
      */
     public void run(String where, Runnable code) {
+        runningThread = where;
         try {
             code.run();
         } catch (SimulatedCrash e) {

@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.world;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -105,5 +106,10 @@ public final class SimRandom implements RandomGenerator {
     public long exponential(long mean) {
         // StrictMath, because the last bit of Math.log may differ between machines.
         return (long) (-StrictMath.log(1 - nextDouble()) * mean);
+    }
+
+    /** Returns a random element of a list that is not empty. */
+    public <T> T pick(List<T> elements) {
+        return elements.get(nextInt(elements.size()));
     }
 }

@@ -16,6 +16,7 @@ class SimFaultKindTest {
     @Test
     void everyKindOfFaultOccursWithinAFewHundredSeeds() {
         Set<SimFaultKind> missing = EnumSet.allOf(SimFaultKind.class);
+        missing.removeIf(kind -> !kind.occursIn(false));
         for (int seed = 1; seed <= SEEDS && !missing.isEmpty(); seed++) {
             Simulation run = new Simulation(SimulationRunSpec.of(seed), null);
             run.run();
