@@ -149,3 +149,31 @@ tests:
         exp_samples:
           - labels: '{instance="a"}'
             value: 1
+
+  - name: a group without a leader, and a group with one replica that is cut off
+    interval: 1m
+    input_series:
+      - series: huck_group_has_leader{instance="a", group="lost"}
+        values: 0x20
+      - series: huck_group_has_leader{instance="b", group="lost"}
+        values: 0x20
+      - series: huck_group_has_leader{instance="a", group="serving"}
+        values: 0x20
+      - series: huck_group_has_leader{instance="b", group="serving"}
+        values: 1x20
+      - series: huck_group_healthy{instance="a", group="serving"}
+        values: 0x20
+      - series: huck_group_healthy{instance="b", group="serving"}
+        values: 1x20
+      - series: huck_group_divergences_total{instance="b", group="serving"}
+        values: 0x9 1x10
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - labels: '{alertname="HuckGroupNoLeader", group="lost"}'
+            value: 1
+          - labels: '{alertname="HuckReplicaUnhealthy", group="serving"}'
+            value: 1
+          - labels: '{alertname="HuckStatesDiffer", group="serving"}'
+            value: 1

@@ -11,6 +11,22 @@ groups:
           summary: "{{ $labels.instance }} knows no leader"
           description: "Clients of this node can't write. If all nodes report this, a majority is down or unreachable: start the missing nodes."
 
+      - alert: HuckGroupNoLeader
+        expr: max without (instance) (huck_group_has_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the group {{ $labels.group }} has no leader"
+          description: "Clients of this group can't write. RAFT GROUP LIST shows its nodes: start those that are down, and read /readyz on the others."
+
+      - alert: HuckReplicaUnhealthy
+        expr: huck_group_healthy == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the replica of the group {{ $labels.group }} on {{ $labels.instance }} is not healthy"
+          description: "The group may tolerate one failure fewer. http://{{ $labels.instance }}/readyz shows the reason."
+
       - alert: HuckNodeDown
         expr: up{job="huck"} == 0
         for: 2m
@@ -132,14 +148,14 @@ groups:
           description: "Clients and nodes can't connect after that. The node's log names the certificate, which may be an issuer's, and says why new files were refused."
 
       - alert: HuckStatesDiffer
-        expr: increase(huck_divergences_total[1h]) > 0
+        expr: increase(huck_divergences_total[1h]) > 0 or increase(huck_group_divergences_total[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has found nodes with different states"
           description: "The state machine is not deterministic, or a computer is defective. The node's log names the nodes."
 
       - alert: HuckMachineFailed
-        expr: increase(huck_machine_failures_total[1h]) > 0
+        expr: increase(huck_machine_failures_total[1h]) > 0 or increase(huck_group_machine_failures_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "the state machine of {{ $labels.instance }} failed and was rebuilt"

@@ -10,7 +10,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Formats log lines as Redis does: process id, time, a character for the level, and the message. */
+/**
+ * Formats log lines as Redis does: process id, time, a character for the level, and the message. The message of a replica
+ * begins with its group in brackets.
+ */
 final class RedisLogLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "dd MMM yyyy HH:mm:ss.SSS", Locale.ENGLISH)
@@ -20,6 +23,7 @@ final class RedisLogLayout extends LayoutBase<ILoggingEvent> {
 
     @Override
     public String doLayout(ILoggingEvent event) {
+        String group = event.getMDCPropertyMap().get("group");
         StringBuilder line = new StringBuilder(128)
                 .append(process)
                 .append(' ')
@@ -27,6 +31,7 @@ final class RedisLogLayout extends LayoutBase<ILoggingEvent> {
                 .append(' ')
                 .append(levelCharacter(event.getLevel()))
                 .append(' ')
+                .append(group == null ? "" : "[" + group + "] ")
                 .append(event.getFormattedMessage().replace('\n', ' ').replace('\r', ' '))
                 .append('\n');
         IThrowableProxy thrown = event.getThrowableProxy();

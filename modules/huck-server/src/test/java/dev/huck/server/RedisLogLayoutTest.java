@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,9 +35,20 @@ class RedisLogLayoutTest {
         assertTrue(text.contains(getClass().getSimpleName()), text);
     }
 
+    @Test
+    void lineOfAReplicaNamesItsGroup() {
+        String line = lineOf(Level.INFO, "ready", null, Map.of("group", "orders"));
+        assertTrue(line.endsWith(" * [orders] ready\n"), line);
+    }
+
     private static String lineOf(Level level, String message, Throwable thrown) {
-        LoggerContext context = new LoggerContext();
-        return new RedisLogLayout()
-                .doLayout(new LoggingEvent("", context.getLogger("test"), level, message, thrown, new Object[0]));
+        return lineOf(level, message, thrown, Map.of());
+    }
+
+    private static String lineOf(Level level, String message, Throwable thrown, Map<String, String> mdc) {
+        LoggingEvent event =
+                new LoggingEvent("", new LoggerContext().getLogger("test"), level, message, thrown, new Object[0]);
+        event.setMDCPropertyMap(mdc);
+        return new RedisLogLayout().doLayout(event);
     }
 }

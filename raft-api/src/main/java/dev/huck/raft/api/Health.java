@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Whether a node can serve clients, judged from the node's own state.
  *
- * @param checks the individual health checks; one version of Huck always returns the same checks in the same order
+ * @param checks the individual health checks; one version of Huck always returns them in the same order
  */
 public record Health(List<Check> checks) {
     /**
@@ -32,6 +32,20 @@ public record Health(List<Check> checks) {
      */
     public static final String BACKUPS = "backups";
 
+    /**
+     * The name of the check that the node's replicas of other {@link Groups} have caught up since the node's start. It does
+     * not wait for a replica that fails or whose group finds no leader, nor for longer than five minutes, and it never
+     * fails again once it has passed. Only a cluster with several groups has this check.
+     */
+    public static final String REPLICAS = "replicas";
+
+    /**
+     * The name of the check that all of the node's replicas of other {@link Groups} vote and are healthy. A broken group
+     * fails this check on all its nodes, which still serve the other groups, so the check does not count for
+     * {@link #isReady}. Only a cluster with several groups has this check.
+     */
+    public static final String GROUPS = "groups";
+
     /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);
@@ -49,10 +63,10 @@ public record Health(List<Check> checks) {
     /**
      * Whether clients should be sent to this node.
      *
-     * @return whether all checks other than {@link #SNAPSHOTS} and {@link #BACKUPS} have passed
+     * @return whether all checks other than {@link #SNAPSHOTS}, {@link #BACKUPS} and {@link #GROUPS} have passed
      */
     public boolean isReady() {
-        return without(SNAPSHOTS).without(BACKUPS).checks.stream().allMatch(Check::passed);
+        return without(SNAPSHOTS).without(BACKUPS).without(GROUPS).checks.stream().allMatch(Check::passed);
     }
 
     /**

@@ -10,7 +10,8 @@ import java.util.TreeMap;
  * @param role the member's role
  * @param figures the member's counters and gauges, sorted by name, such as {@code term} and {@code applied_index};
  *     values that {@link Node#metrics} also has use the same names. Members of other versions may send more or fewer
- *     values; the map is empty while some member supports only versions 1 and 2 of the peer protocol
+ *     values; the map is empty while some member supports only versions 1 and 2 of the peer protocol. Names that begin
+ *     with {@code group.} describe the member's replicas of other {@link Groups}, as of an earlier request
  */
 public record MemberReport(Role role, Map<String, Long> figures) {
     /** Makes a sorted, immutable copy of the figures. */

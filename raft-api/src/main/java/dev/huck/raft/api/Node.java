@@ -110,14 +110,16 @@ public interface Node extends AutoCloseable {
      * Returns the node's counters, gauges and histograms with their descriptions, for monitoring. The node maintains
      * them in any case and this method only reads them, so it is cheap enough to call once a second.
      *
-     * @return the metrics, always in the same order; empty if the engine has none
+     * @return the metrics, always in the same order; empty if the engine has none. In a cluster with several {@link Groups},
+     *     those of this node's replicas follow
      */
     default List<Metric> measurements() {
         return List.of();
     }
 
     /**
-     * Reads the {@linkplain Machine#measurements state machine's own metrics} between two commands.
+     * Reads the {@linkplain Machine#measurements state machine's own metrics} between two commands. The metrics of this
+     * node's replicas of other {@link Groups} have the label {@code group}.
      *
      * @return the metrics; none if the state machine is loading a snapshot, or stays busy for a second
      */

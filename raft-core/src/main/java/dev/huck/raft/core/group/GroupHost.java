@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
@@ -38,6 +39,7 @@ public final class GroupHost implements GroupContext, GroupLocator {
  private final AtomicLong version = new AtomicLong();
     private volatile @Nullable GroupNode node;
     private volatile @Nullable GroupRuntime runtime;
+    private volatile @Nullable GroupMonitor monitor;
     private volatile List<String> folders = List.of();
     private boolean isStopped;
 
@@ -50,6 +52,9 @@ public final class GroupHost implements GroupContext, GroupLocator {
         ShardSetup.check(attached);
  folders = attached.environment().replicaFolders();
         node = attached;
+        GroupMonitor created = new GroupMonitor(this, attached, folders);
+        attached.resources().metrics().setGroupFigures(created::figures);
+        monitor = created;
     }
 
     /** Starts the node's replicas, once the default group runs. */
@@ -108,6 +113,28 @@ public final class GroupHost implements GroupContext, GroupLocator {
     public Map<String, String> problems() {
         GroupRuntime running = runtime;
         return running == null ? Map.of() : running.supervisor.problems();
+    }
+
+    boolean isDirectoryCurrent() {
+        GroupRuntime running = runtime;
+        return running != null && running.supervisor.isDirectoryCurrent();
+    }
+
+    /** Returns the monitor of this node's replicas; null in a cluster with one group. */
+    public @Nullable GroupMonitor monitor() {
+        return directory().groups().isEmpty() ? null : monitor;
+    }
+
+    @Override
+    public List<Health.Check> checks() {
+        GroupMonitor attached = monitor;
+        return attached == null ? List.of() : attached.checks();
+    }
+
+    @Override
+    public Map<String, String> info() {
+        GroupMonitor attached = monitor;
+        return attached == null ? Map.of() : attached.info();
     }
 
     /** Whether {@link #stop} has anything to do. Once this method has returned false, no replica will start. */

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /** One folder of a replica on this node, from its creation to its deletion. Used on the thread for groups. */
 final class LocalReplica {
@@ -174,6 +175,7 @@ final class LocalReplica {
         isBusy = true;
         supervisor.onFolderThread(folders -> {
             try {
+                MDC.put(ReplicaIdentity.LOG_KEY, group);
                 ReplicaFolders.OpenedReplica replica = folders.open(folder(), expected, unclaimedIn);
                 return () -> {
                     hasLostLog = replica == null && expected != null;
@@ -186,6 +188,8 @@ final class LocalReplica {
                 return () -> failNode(e);
             } catch (RuntimeException | LinkageError e) {
                 return () -> failedToOpen(e);
+            } finally {
+                MDC.remove(ReplicaIdentity.LOG_KEY);
             }
         });
     }

@@ -63,7 +63,7 @@ final class ReplicaSupervisor {
     private EventThread.@Nullable Timer nextPass;
 
     /** Whether this node's directory is at least as new as it was in any earlier run of the node. */
-    private boolean isDirectoryCurrent;
+    private volatile boolean isDirectoryCurrent;
 
     private boolean isMarked;
     private boolean isStopping;
@@ -127,6 +127,11 @@ final class ReplicaSupervisor {
     /** Returns why replicas could not be started, by the name of their group. Thread-safe. */
     Map<String, String> problems() {
         return problems;
+    }
+
+    /** Whether this node's directory is at least as new as it was in any earlier run of the node. Thread-safe. */
+    boolean isDirectoryCurrent() {
+        return isDirectoryCurrent;
     }
 
     void failNode(HuckException cause) {

@@ -21,8 +21,10 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.group.GroupEngine;
 import dev.huck.raft.core.group.GroupHost;
+import dev.huck.raft.core.group.GroupMonitor;
 import dev.huck.raft.core.group.GroupNode;
 import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -41,6 +43,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,12 +230,19 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        return new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
+        List<Metric> metrics = new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
+        GroupMonitor monitor = groupHost.monitor();
+        return monitor == null
+                ? metrics
+                : Stream.concat(metrics.stream(), GroupMetricsCatalog.read(monitor).stream())
+                        .toList();
     }
 
     @Override
     public CompletionStage<List<Metric>> machineMeasurements() {
-        return clients().machineMeasurements();
+        CompletionStage<List<Metric>> own = clients().machineMeasurements();
+        GroupMonitor monitor = groupHost.monitor();
+        return monitor == null ? own : GroupMetricsCatalog.readMachines(monitor, own);
     }
 
     @Override
@@ -240,6 +250,7 @@ public abstract class AbstractNode implements Node, Gateway {
         List<Health.Check> checks = new ArrayList<>(
                 ReadinessCheck.of(currentCluster(), clients().runner()).checks());
         clients().checkBackups().ifPresent(checks::add);
+        checks.addAll(groupHost.checks());
         return new Health(checks);
     }
 
@@ -457,30 +468,31 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     /** Logs why the node stops, ignoring any exception from the logger. */
-    protected static void logFailure(Throwable cause) {
+    protected final void logFailure(Throwable cause) {
         try {
-            log(cause);
+            ReplicaIdentity replica = host().environment().replica();
+            log(replica == null ? "this node" : "the replica of the group '" + replica.group() + "'", cause);
         } catch (RuntimeException | Error unlogged) {
             // The node must stop regardless. The callers that wait for the stop still learn the cause.
         }
     }
 
-    private static void log(Throwable cause) {
+    private static void log(String subject, Throwable cause) {
         if (cause instanceof HuckException.StartFailed) {
             // As if open() itself had failed: the exception is reported once, to the caller that waits for the node.
-            LOG.info("this node stops: it failed to start");
+            LOG.info("{} stops: it failed to start", subject);
             LOG.debug("cause:", cause);
         } else if (cause instanceof HuckException.Stopped && REPLICA_STOPPED.equals(cause.getMessage())) {
-            LOG.debug("the replica stops");
+            LOG.debug("{} stops", subject);
         } else if (cause instanceof HuckException.Stopped) {
-            LOG.info("this node stops: {}", cause.getMessage());
+            LOG.info("{} stops: {}", subject, cause.getMessage());
         } else if (cause instanceof IOException || cause instanceof HuckException) {
             // For a full or broken disk, the operator needs only the message.
-            LOG.error("this node stops: {}", IoErrors.describe(cause));
+            LOG.error("{} stops: {}", subject, IoErrors.describe(cause));
             LOG.debug("cause:", cause);
         } else {
             // Any other cause is a bug, and debugging it needs the stack trace.
-            LOG.error("this node stops: {}", cause.getMessage(), cause);
+            LOG.error("{} stops: {}", subject, cause.getMessage(), cause);
         }
     }
 

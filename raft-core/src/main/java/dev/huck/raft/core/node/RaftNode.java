@@ -113,7 +113,8 @@ public final class RaftNode extends AbstractNode {
                     opened.log.store(),
                     snapshots.newest() != null,
                     () -> machines.get().versions(),
-                    environment.wallNanos());
+                    environment.wallNanos(),
+                    replica != null);
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
             ForcedClusterMarker.appendFirstCommandIfMarked(
                     environment, opened.log, snapshots, record.storeId(), machines);

@@ -152,7 +152,7 @@ class MetricsCatalogTest {
             assertFalse(health.without(Health.LEADER).isReady());
             assertEquals("NOTREADY cluster: has not joined one yet; leader: none is known", ask(waiting, "ready"));
             assertEquals("NOTREADY cluster: has not joined one yet", ask(waiting, "ready", "noleader"));
-            assertEquals("ERR syntax error: RAFT READY [NOLEADER]", ask(waiting, "ready", "now"));
+            assertEquals("ERR syntax error: RAFT READY [NOLEADER] [GROUPS]", ask(waiting, "ready", "now"));
         }
     }
 

@@ -35,10 +35,15 @@ final class HealthCheckResource implements Resource {
                         && !request.node().health().hasFailed(Health.THREADS));
     }
 
-    /** Returns the readiness check, which tells whether clients should be sent to the node. */
+    /**
+     * Returns the readiness check, which tells whether clients should be sent to the node. With the parameter
+     * {@code groups}, all of the node's replicas must be healthy too.
+     */
     static HealthCheckResource ready() {
-        return new HealthCheckResource(
-                "ready", "not ready", request -> health(request).isReady());
+        return new HealthCheckResource("ready", "not ready", request -> {
+            Health health = health(request);
+            return health.isReady() && !(isSet(request, "groups") && health.hasFailed(Health.GROUPS));
+        });
     }
 
     /**
@@ -47,11 +52,13 @@ final class HealthCheckResource implements Resource {
      */
     private static Health health(Request request) {
         Health health = request.node().health();
-        return request.query("noleader")
-                        .filter(value -> !value.matches("(?i)false|0"))
-                        .isPresent()
-                ? health.without(Health.LEADER)
-                : health;
+        return isSet(request, "noleader") ? health.without(Health.LEADER) : health;
+    }
+
+    private static boolean isSet(Request request, String parameter) {
+        return request.query(parameter)
+                .filter(value -> !value.matches("(?i)false|0"))
+                .isPresent();
     }
 
     @Override

@@ -2,7 +2,12 @@ package dev.huck.service.http.page;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.GroupPlacement;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeEvent.RoleChanged;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.PastEvent;
@@ -97,6 +102,7 @@ final class ClusterStatusResource implements Resource {
             writeMember(json, member, status);
         }
         json.writeEndArray();
+        writeGroups(json, request.node());
         if (request.query("rights").isPresent()) {
             json.writeArrayFieldStart("may");
             for (AdminAction change : AdminAction.values()) {
@@ -158,6 +164,50 @@ final class ClusterStatusResource implements Resource {
             }
         }
         json.writeEndObject();
+    }
+
+    /** Writes nothing for a cluster with one group. The members' figures have the conditions and sizes of the replicas. */
+    private static void writeGroups(JsonGenerator json, Node node) throws IOException {
+        List<GroupInfo> groups;
+        GroupPlacement placement;
+        try {
+            groups = node.groups().list();
+            if (groups.size() == 1) {
+                return;
+            }
+            placement = node.groups().placement();
+        } catch (HuckException | CommandException | UnsupportedOperationException unavailable) {
+            return; // The node is starting, or its engine has no groups.
+        }
+        json.writeBooleanField("rebalancing", placement.isRebalancing());
+        json.writeNumberField("moves_left", placement.movesLeft());
+        writeStrings(
+                json,
+                "drained",
+                placement.nodes().stream()
+                        .filter(GroupPlacement.NodeLoad::isDrained)
+                        .map(GroupPlacement.NodeLoad::id)
+                        .toList());
+        json.writeArrayFieldStart("groups");
+        for (GroupInfo group : groups.subList(1, groups.size())) {
+            json.writeStartObject();
+            json.writeStringField("name", group.name());
+            json.writeStringField("kind", group.kind());
+            json.writeStringField("state", lowerCaseName(group.state()));
+            json.writeStringField("leader", group.leader().orElse(""));
+            writeStrings(json, "nodes", group.nodes());
+            writeStrings(json, "voters", group.voters());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeStrings(JsonGenerator json, String name, List<String> values) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (String value : values) {
+            json.writeString(value);
+        }
+        json.writeEndArray();
     }
 
     private static String address(long store, NodeStatus status) {

@@ -30,6 +30,7 @@ final class StaticFileResource implements Resource {
         "/summary.js",
         "/ring.js",
         "/members.js",
+        "/groups.js",
         "/history.js",
         "/charts.js",
         "/data.js",

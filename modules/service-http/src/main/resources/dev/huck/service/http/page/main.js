@@ -3,6 +3,7 @@
 import { listenToChanges, manage, showChanges } from './changes.js';
 import { showCharts } from './charts.js';
 import { forgetData, listenToData, offerData } from './data.js';
+import { showGroups } from './groups.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';
 import { showRing } from './ring.js';
@@ -28,6 +29,7 @@ function show(state) {
   showRing(cluster, name);
   showChanges(cluster);
   showMembers(cluster, metrics, source.mayChange?.size > 0, manage);
+  showGroups(cluster, name);
   showHistory(state, source.events, name);
   return cluster.leaderMember ? POLL_INTERVAL_MILLIS : ELECTION_POLL_INTERVAL_MILLIS;
 }

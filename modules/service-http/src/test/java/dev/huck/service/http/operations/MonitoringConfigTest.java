@@ -33,6 +33,7 @@ class MonitoringConfigTest {
     void alertsAndDashboardUseOnlyExistingMetrics(String file, @TempDir Path folder) throws Exception {
         Set<String> known;
         try (HttpTestNode served = new HttpTestNode(folder, options -> options)) {
+            createGroup(served);
             known = served.node.measurements().stream().map(Metric::name).collect(Collectors.toSet());
         }
         Set<String> used = new TreeSet<>();
@@ -49,6 +50,7 @@ class MonitoringConfigTest {
     void promtoolAcceptsTheMetrics(@TempDir Path folder) throws Exception {
         try (HttpTestNode served = new HttpTestNode(folder, options -> options)) {
             served.node.client().send("add").toCompletableFuture().join();
+            createGroup(served);
             Path metrics = folder.resolve("metrics");
             Files.writeString(metrics, PrometheusFormatter.of(served.node.measurements()));
             assertEquals("", promtool(metrics, "check", "metrics"));
@@ -61,6 +63,10 @@ class MonitoringConfigTest {
                 .contains("SUCCESS"));
         assertTrue(promtool(OPS.resolve("prometheus/alerts.yml"), "test", "rules", "alerts-test.yml")
                 .contains("SUCCESS"));
+    }
+
+    private static void createGroup(HttpTestNode served) {
+        served.node.groups().create("second", "default", 1).toCompletableFuture().join();
     }
 
     /**

@@ -109,6 +109,24 @@ class StatusPageBrowserTest {
     }
 
     @Test
+    void groupsAppearWithTheirReplicasAndDisappearWithTheLastOne() throws IOException {
+        start();
+        browser.emulateScreen(360, 1500, false);
+        open(0);
+        browser.awaitText("#members", "this node");
+        assertEquals("", browser.text("#groups"));
+        cluster.createGroup("orders", "default", 1);
+        browser.awaitText("#replicas tbody td:nth-child(2)", "ready");
+        browser.awaitText("#replicas thead", "leads 1 of 1");
+        // The page's own node has no replica, so the size has come from another member.
+        browser.awaitText("#replicas thead", "On disk");
+        assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+        cluster.node(0).groups().drop("orders").toCompletableFuture().join();
+        HeadlessBrowser.await("no table", () -> browser.text("#groups").isEmpty());
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    @Test
     void pageFitsEveryScreenAndItsSizeBudgetAndLoadsNothingExternal() throws IOException {
         start();
         for (int i = 0; i < 300; i++) {

@@ -33,6 +33,9 @@ public final class PlacementController {
     private GroupDirectory plannedFor = GroupDirectory.EMPTY;
     private List<String> plannedWith = List.of();
 
+    /** The directory of the previous pass; null before the first pass. */
+    private @Nullable GroupDirectory logged;
+
     /** The state of a group's creation, and since when that state has not changed. */
     private record Creation(GroupRecord group, long since) {}
 
@@ -46,6 +49,7 @@ public final class PlacementController {
 
     public void reconcile() {
         NodeStatus status = directory.cluster().status();
+        logChanges(status);
         if (status.role() != Role.LEADER) {
             creations.clear();
             return;
@@ -54,6 +58,15 @@ public final class PlacementController {
         if (change != null) {
             step.start(directory.write(change));
         }
+    }
+
+    private void logChanges(NodeStatus status) {
+        GroupDirectory current = directory.current();
+        if (status.role() == Role.LEADER && logged != null && !logged.isSame(current)) {
+            List<String> nodes = status.members().stream().map(MemberInfo::id).toList();
+            PlacementLog.describe(logged, current, nodes).forEach(line -> LOG.info("{}", line));
+        }
+        logged = current;
     }
 
     private @Nullable Command nextChange(GroupDirectory current, List<MemberInfo> members) {

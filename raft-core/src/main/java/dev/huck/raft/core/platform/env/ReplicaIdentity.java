@@ -13,6 +13,9 @@ public record ReplicaIdentity(String group, long groupId, String kind, long numb
     /** The folder in a node's directory that holds the folders of the replicas. */
     public static final String PARENT_FOLDER = "groups";
 
+    /** The key in SLF4J's MDC under which the log messages of a replica have the name of its group. */
+    public static final String LOG_KEY = "group";
+
     /** Returns the name of the replica's folder. */
     public String folder() {
         return group + "." + number;

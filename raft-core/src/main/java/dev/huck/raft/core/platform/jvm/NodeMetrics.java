@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A node's metrics: named counters, which only go up, gauges, and latency histograms. Thread-safe and lock-free, but
@@ -19,6 +20,8 @@ public final class NodeMetrics {
     private final LatencyHistogram commits = new LatencyHistogram(MILLISECOND, 14);
     private final Map<Long, LatencyHistogram> roundTrips = new ConcurrentHashMap<>();
     private final Map<String, LatencyHistogram> commands = new ConcurrentHashMap<>();
+
+    private volatile Supplier<Map<String, Long>> groupFigures = Map::of;
 
     public void add(String name, long amount) {
         LongAdder counter = counters.get(name);
@@ -37,6 +40,16 @@ public final class NodeMetrics {
     /** Registers a gauge, whose supplier any thread may call. */
     public void addGauge(String name, LongSupplier value) {
         gauges.put(name, value);
+    }
+
+    /** Sets the source of {@link #groupFigures}, which must not block. */
+    public void setGroupFigures(Supplier<Map<String, Long>> source) {
+        groupFigures = source;
+    }
+
+    /** Returns the figures about this node's replicas of other groups, which it reports to other members. */
+    public Map<String, Long> groupFigures() {
+        return groupFigures.get();
     }
 
     /** Returns all gauges, sorted by name. */

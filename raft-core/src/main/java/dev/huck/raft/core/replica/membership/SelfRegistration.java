@@ -202,7 +202,9 @@ public final class SelfRegistration {
 
     private void joined() {
         joining = null;
-        LOG.info("this node has joined the cluster: {}", addresses(view.get().configuration()));
+        LOG.info(
+                environment.replica() == null ? "this node has joined the cluster: {}" : "this replica has joined its group: {}",
+                addresses(view.get().configuration()));
     }
 
     private long nextRetry() {

@@ -140,6 +140,7 @@ public final class NodeStatusReports {
     public static Map<String, Long> memberMetrics(Raft raft, long applied, NodeMetrics metrics) {
         Map<String, Long> figures = metrics.gauges();
         figures.values().removeIf(value -> value == 0);
+        figures.putAll(metrics.groupFigures());
         figures.put("term", raft.term());
         figures.put("leader", raft.leader());
         figures.put("vote", raft.vote());

@@ -214,7 +214,8 @@ public final class NodeStartup {
             LogStore store,
             boolean hasSnapshot,
             Supplier<VersionRange> machine,
-            long now)
+            long now,
+            boolean isReplica)
             throws IOException {
         boolean empty = store.last().index() == 0 && !hasSnapshot;
         if (record.founded()) {
@@ -232,7 +233,7 @@ public final class NodeStartup {
                     versions.machineMax());
             store.append(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(now, first))));
             store.sync();
-            LOG.info("created a new cluster in {}", options.directory());
+            LOG.info("created a new {} in {}", isReplica ? "group" : "cluster", options.directory());
         } else if (empty) {
             return record; // This is a new node that has not received any entry yet.
         } else {

@@ -8,6 +8,7 @@ import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
@@ -41,6 +42,19 @@ final class InfoCommand {
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
     /** These sections are long, so they are shown only on request, as in Redis. */
     private static final Set<String> ON_REQUEST = Set.of("Commandstats", "Latencystats");
+
+    /** A replica of another group does not know its node's values of these fields, so it omits them. */
+    private static final Set<String> NODE_FIELDS = Set.of(
+            "run_id",
+            "uptime_in_seconds",
+            "uptime_in_days",
+            "maxclients",
+            "rejected_connections",
+            "total_net_input_bytes",
+            "total_net_output_bytes",
+            "instantaneous_input_kbps",
+            "instantaneous_output_kbps",
+            "raft_disk_space");
 
     private final NodeEnvironment env;
     private final Options options;
@@ -90,7 +104,7 @@ final class InfoCommand {
     }
 
     /** Formats the requested sections. The argument of {@code source} is whether command statistics are requested. */
-    private static String text(Command command, Function<Boolean, Map<String, Map<String, String>>> source) {
+    private String text(Command command, Function<Boolean, Map<String, Map<String, String>>> source) {
         Set<String> wanted = new HashSet<>();
         for (int i = 0; i < command.count(); i++) {
             wanted.add(command.string(i).toLowerCase(Locale.ROOT));
@@ -100,6 +114,9 @@ final class InfoCommand {
         StringBuilder text = new StringBuilder();
         boolean wantsCommands = all || wanted.contains("commandstats") || wanted.contains("latencystats");
         Map<String, Map<String, String>> sections = source.apply(wantsCommands);
+        if (env.replica() != null) {
+            sections.values().forEach(lines -> lines.keySet().removeAll(NODE_FIELDS));
+        }
         sections.forEach((title, lines) -> {
             if (all || (isDefault && !ON_REQUEST.contains(title)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
@@ -190,6 +207,10 @@ final class InfoCommand {
             raft(status, line);
             client.runner().reportSessionStats(line);
         }));
+        Map<String, String> groups = lines(line -> groups(client, line));
+        if (!groups.isEmpty()) {
+            sections.put("Groups", groups);
+        }
         sections.put("Keyspace", new LinkedHashMap<>());
         try {
             client.context().machine().info().forEach((title, lines) -> sections.computeIfAbsent(
@@ -199,6 +220,17 @@ final class InfoCommand {
             LOG.error("the machine's part of INFO failed", e);
         }
         return sections;
+    }
+
+    private void groups(ClientHandler client, BiConsumer<String, Object> line) {
+        ReplicaIdentity replica = env.replica();
+        if (replica == null) {
+            client.context().group().info().forEach(line);
+        } else {
+            line.accept("group_name", replica.group());
+            line.accept("group_kind", replica.kind());
+            line.accept("group_folder", ReplicaIdentity.PARENT_FOLDER + "/" + replica.folder());
+        }
     }
 
     private static Map<String, String> lines(java.util.function.Consumer<BiConsumer<String, Object>> section) {

@@ -13,7 +13,11 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -34,27 +38,40 @@ public final class ReadinessCheck {
 
     static void declare(ClusterAdmin cluster, CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
-                CommandSpec.of("raft|ready", Arity.arity(1, 2), "loading", "stale", "fast")
+                CommandSpec.of("raft|ready", Arity.arity(1, 3), "loading", "stale", "fast")
                         .help(
                                 "Returns OK if this node can serve clients, else an error that says what is missing."
-                                        + " NOLEADER: also while there is no leader.",
-                                "[NOLEADER]"),
+                                        + " NOLEADER: also while there is no leader. GROUPS: only if all of this"
+                                        + " node's replicas are healthy.",
+                                "[NOLEADER]",
+                                "[GROUPS]"),
                 (client, command) -> {
-                    boolean noLeader = isWithoutLeader(command);
-                    client.answer(reply -> answer(of(cluster, client.runner()), noLeader, reply), command);
+                    Set<String> options = options(command);
+                    client.answer(
+                            reply -> {
+                                List<Check> checks = new ArrayList<>(of(cluster, client.runner()).checks());
+                                checks.addAll(client.context().group().checks());
+                                answer(new Health(checks), options, reply);
+                            },
+                            command);
                 });
     }
 
-    private static boolean isWithoutLeader(Command command) {
-        if (command.count() == 2 && !command.is(1, "noleader")) {
-            throw new CommandException("ERR syntax error: RAFT READY [NOLEADER]");
+    private static Set<String> options(Command command) {
+        Set<String> options = new HashSet<>();
+        for (int i = 1; i < command.count(); i++) {
+            if (!command.is(i, "noleader") && !command.is(i, "groups")) {
+                throw new CommandException("ERR syntax error: RAFT READY [NOLEADER] [GROUPS]");
+            }
+            options.add(command.string(i).toLowerCase(Locale.ROOT));
         }
-        return command.count() == 2;
+        return options;
     }
 
-    private static void answer(Health health, boolean noLeader, Reply reply) {
-        Health asked = noLeader ? health.without(Health.LEADER) : health;
-        if (asked.isReady()) {
+    private static void answer(Health health, Set<String> options, Reply reply) {
+        Health asked = options.contains("noleader") ? health.without(Health.LEADER) : health;
+        asked = options.contains("groups") ? asked : asked.without(Health.GROUPS);
+        if (asked.isReady() && !asked.hasFailed(Health.GROUPS)) {
             reply.ok();
         } else {
             reply.error("NOTREADY "
@@ -136,6 +153,14 @@ public final class ReadinessCheck {
         boolean isBlocked = isStuck(cluster.eventLoopStalledNanos());
         return new Check(
                 Health.THREADS, !isBlocked, isBlocked ? "the event loop has been blocked" + FOR_TOO_LONG : "run");
+    }
+
+    /** Whether a thread or the disk has stalled, or the state machine is out of service. */
+    public static boolean isFailing(ClusterAdmin cluster, StateMachineRunner runner) {
+        return runner.outOfServiceError() != null
+                || (isStuck(runner.stalledNanos()) && !runner.isLoadingSnapshot())
+                || isStuck(cluster.diskStalledNanos())
+                || !checkThreads(cluster, runner).passed();
     }
 
     private static boolean isStuck(long stalledNanos) {

@@ -2,10 +2,13 @@ package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.server.acl.Authenticator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -71,4 +74,14 @@ public interface GroupContext {
 
     /** Called on the state machine thread when the ACL users have changed. */
     default void onUsersChanged() {}
+
+    /** Returns the health checks of the node's replicas of other groups. */
+    default List<Health.Check> checks() {
+        return List.of();
+    }
+
+    /** Returns the fields about the node's other groups for {@code INFO}. */
+    default Map<String, String> info() {
+        return Map.of();
+    }
 }

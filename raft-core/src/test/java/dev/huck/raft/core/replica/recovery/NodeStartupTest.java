@@ -181,7 +181,7 @@ class NodeStartupTest {
                 NodeFile file = NodeFile.open(disk);
                 var store = new MemoryLogStoreProvider().open(directory, Durability.HIGH)) {
             NodeStartup.createClusterIfNew(
-                    marked, Options.builder().build(), file, store, false, () -> VersionRange.ONE, 1);
+                    marked, Options.builder().build(), file, store, false, () -> VersionRange.ONE, 1, false);
             assertEquals(LogPosition.START, store.last());
         }
     }

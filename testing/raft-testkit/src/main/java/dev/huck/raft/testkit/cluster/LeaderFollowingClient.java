@@ -10,6 +10,7 @@ import dev.huck.raft.api.Result;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +19,18 @@ final class LeaderFollowingClient implements Client {
     private static final Answer NO_LEADER = Answer.of(new Result.Error("CLUSTERDOWN the test cluster has no leader"));
 
     private final Supplier<Optional<Node>> leader;
+    private final Function<Node, Client> clients;
     private @Nullable Node node;
     private @Nullable Client client;
 
     LeaderFollowingClient(Supplier<Optional<Node>> leader) {
+        this(leader, Node::client);
+    }
+
+    /** @param clients opens a client on the node that leads */
+    LeaderFollowingClient(Supplier<Optional<Node>> leader, Function<Node, Client> clients) {
         this.leader = leader;
+        this.clients = clients;
     }
 
     @SuppressWarnings("ReferenceEquality") // a restarted node is another object
@@ -30,7 +38,7 @@ final class LeaderFollowingClient implements Client {
         Node current = leader.get().orElse(null);
         if (current != node) {
             close();
-            client = current == null ? null : current.client();
+            client = current == null ? null : clients.apply(current);
             node = current;
         }
         return client;

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.cluster;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
@@ -14,15 +15,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -52,11 +57,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TestCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final int size;
     private final Supplier<? extends Machine> machine;
     private Consumer<Options.Builder> change = nothing -> {};
+    private final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
     private final List<Options> options = new ArrayList<>();
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     /** Null while the cluster is not started. */
@@ -93,6 +99,21 @@ public final class TestCluster
     }
 
     /**
+     * Registers a kind of state machine for {@link #createGroup} on every node. Call it before the cluster starts.
+     *
+     * @param name the kind's name
+     * @param supplier creates an empty state machine
+     * @return this cluster
+     */
+    public TestCluster kind(String name, Supplier<? extends Machine> supplier) {
+        if (folder != null) {
+            throw new IllegalStateException("register the kind '" + name + "' before the cluster starts");
+        }
+        kinds.put(name, supplier);
+        return this;
+    }
+
+    /**
      * Starts the cluster, and waits until all nodes are voters.
      *
      * @return this cluster
@@ -110,6 +131,7 @@ public final class TestCluster
                     .heartbeat(Duration.ofMillis(50))
                     .electionTimeoutMin(Duration.ofMillis(800))
                     .electionTimeoutMax(Duration.ofMillis(1600));
+            kinds.forEach(each::kind);
             change.accept(each);
             each.address("127.0.0.1:" + Ports.free()).directory(directory(number));
             if (number > 0) {
@@ -210,9 +232,14 @@ public final class TestCluster
      * @return the reply; {@code UNKNOWN} if the leader failed while it executed the command
      */
     public Result send(String name, Object... arguments) {
+        return sendUntilAccepted(() -> nodes.get(leader()).client(), name, arguments);
+    }
+
+    /** @param clients opens a client for each attempt */
+    static Result sendUntilAccepted(Supplier<Client> clients, String name, Object[] arguments) {
         Result[] reply = new Result[1];
         await("a reply to " + name, () -> {
-            try (Client client = nodes.get(leader()).client()) {
+            try (Client client = clients.get()) {
                 reply[0] = client.send(Command.of(name, arguments))
                         .toCompletableFuture()
                         .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -237,6 +264,44 @@ public final class TestCluster
                         .filter(node -> node instanceof RaftNode raft && raft.leads())
                         .findFirst())
                 .as(service, TIMEOUT);
+    }
+
+    /**
+     * Creates a group, and waits until it serves clients.
+     *
+     * @param name the group's name
+     * @param kind a name given to {@link #kind}, or {@link Groups#DEFAULT}
+     * @param numbers the numbers of the nodes that get a replica; none for all nodes
+     * @return the group
+     */
+    public TestGroup createGroup(String name, String kind, int... numbers) {
+        List<String> ids = (numbers.length == 0 ? IntStream.range(0, size) : IntStream.of(numbers))
+                .mapToObj(number -> nodes.get(number).status().id())
+                .toList();
+        try {
+            nodes.get(leader())
+                    .groups()
+                    .create(name, kind, ids)
+                    .toCompletableFuture()
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new AssertionError("the group '" + name + "' was not created: " + cause, cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted while creating the group '" + name + "'", e);
+        }
+        return group(name);
+    }
+
+    /**
+     * Returns a group that was created in another way than by {@link #createGroup}, such as by a command.
+     *
+     * @param name the group's name
+     * @return the group, whose methods wait until it exists
+     */
+    public TestGroup group(String name) {
+        return new TestGroup(this, nodes, name);
     }
 
     /**
@@ -274,7 +339,7 @@ public final class TestCluster
         nodes.set(number, Node.open(options.get(number), machine));
     }
 
-    private static void await(String what, BooleanSupplier condition) {
+    static void await(String what, BooleanSupplier condition) {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {

@@ -1,0 +1,47 @@
+package dev.huck.guide;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Result;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import dev.huck.raft.testkit.cluster.TestGroup;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("long")
+class WarehousesTest {
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(3, Outbox::machine).kind("stock", Stock::machine);
+
+    @Test
+    void eachWarehouseHasItsOwnStock() {
+        TestGroup berlin = cluster.createGroup("berlin", "stock");
+        TestGroup paris = cluster.createGroup("paris", "stock");
+        berlin.send("add", "chair", 2);
+        int killed = berlin.killLeader();
+        assertEquals(1, berlin.send("take", "chair", 1).asLong());
+        assertEquals(new Result.Error("SOLDOUT only 0 pieces are left"), paris.send("take", "chair", 1));
+        assertNotEquals(killed, berlin.leader());
+        cluster.restart(killed);
+    }
+
+    @Test
+    void applicationCreatesAndUsesGroups() {
+        assertEquals(2, Warehouses.open(cluster.node(1)).asLong());
+        assertEquals(1, cluster.group("berlin").send("take", "chair", 1).asLong());
+
+        TestGroup mail = cluster.createGroup("mail", "default", 2);
+        assertEquals(2, mail.leader());
+        mail.as(Outbox.class).submit("Dear Anna");
+        assertTrue(mail.as(Outbox.class).oldest().isPresent());
+        assertEquals(Optional.empty(), cluster.as(Outbox.class).oldest());
+
+        AssertionError refusal = assertThrows(AssertionError.class, () -> cluster.createGroup("rome", "stocks"));
+        assertTrue(refusal.getMessage().contains("no state machine of the kind 'stocks'"), refusal.getMessage());
+    }
+}

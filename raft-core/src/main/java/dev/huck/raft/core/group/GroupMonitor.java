@@ -1,0 +1,171 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.GroupPlacement;
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ReplicaRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+/** Describes a node's replicas for health checks, metrics, INFO and the status page. Works only when asked. Thread-safe. */
+public final class GroupMonitor {
+    /** A health check names at most this many groups. */
+    private static final int MAX_NAMED = 5;
+
+    private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long FIGURES_MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final GroupHost host;
+    private final GroupNode node;
+    private final RestartReadiness restart;
+    private final ReplicaSizes sizes;
+    private final AtomicBoolean isCollecting = new AtomicBoolean();
+    private volatile Figures figures;
+
+    private record Figures(Map<String, Long> values, long collectedAt) {}
+
+    /** @param folders the folders of the replicas that the node had when it started */
+    GroupMonitor(GroupHost host, GroupNode node, List<String> folders) {
+        long now = node.environment().nanoTime();
+        this.host = host;
+        this.node = node;
+        this.restart = new RestartReadiness(folders, now);
+        this.sizes = new ReplicaSizes(node);
+        this.figures = new Figures(Map.of(), now - FIGURES_MAX_AGE_NANOS);
+    }
+
+    /** Returns the number of the cluster's groups, without the default group. */
+    public int groupCount() {
+        return host.directory().groups().size();
+    }
+
+    public GroupPlacement placement() {
+        return host.groups().placement();
+    }
+
+    public ReplicaSizes sizes() {
+        return sizes;
+    }
+
+    /** Returns the replicas that this node should run, by the name of their group. */
+    public List<ReplicaReport> replicas() {
+        String self = node.home().node().status().id();
+        Map<String, String> problems = host.problems();
+        List<ReplicaReport> reports = new ArrayList<>();
+        for (GroupRecord group : host.directory().groups().values()) {
+            ReplicaRecord replica = group.replicaOn(self);
+            if (replica != null && replica.state() != ReplicaRecord.State.LEAVING) {
+                reports.add(ReplicaReport.of(group, replica, host.replica(group.name()), problems.get(group.name())));
+            }
+        }
+        return reports;
+    }
+
+    /** Returns the checks {@link Health#REPLICAS} and {@link Health#GROUPS}; none in a cluster with one group. */
+    List<Health.Check> checks() {
+        // Read first, so that the reports are at least as new.
+        boolean isComplete = host.isDirectoryCurrent();
+        boolean hasGroups = groupCount() > 0;
+        List<ReplicaReport> replicas = hasGroups ? replicas() : List.of();
+        Health.Check restarted = restart.check(
+                replicas,
+                isComplete,
+                node.environment().nanoTime(),
+                node.home().runner().directory().settings().electionMaxNanos());
+        if (!hasGroups && restarted.passed()) {
+            return List.of();
+        }
+        List<String> findings = replicas.stream()
+                .filter(replica -> replica.condition() != ReplicaReport.Condition.HEALTHY)
+                .map(replica -> replica.group() + " (" + replica.detail().replaceAll("\\s+", " ") + ")")
+                .toList();
+        String detail = findings.isEmpty() ? "healthy replicas: " + replicas.size() : abbreviate(findings);
+        return List.of(restarted, new Health.Check(Health.GROUPS, findings.isEmpty(), detail));
+    }
+
+    static String abbreviate(List<String> items) {
+        String named = items.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
+        return items.size() > MAX_NAMED ? named + " and " + (items.size() - MAX_NAMED) + " more" : named;
+    }
+
+    /** Returns the fields of the section {@code Groups} of {@code INFO}; none in a cluster with one group. */
+    Map<String, String> info() {
+        if (groupCount() == 0) {
+            return Map.of();
+        }
+        int replicas = 0;
+        int leaders = 0;
+        for (String group : host.directory().groups().keySet()) {
+            RunningReplica replica = host.replica(group);
+            if (replica != null) {
+                replicas++;
+                leaders += replica.node().status().role() == Role.LEADER ? 1 : 0;
+            }
+        }
+        GroupPlacement placement = placement();
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("groups", Integer.toString(groupCount()));
+        fields.put("groups_replicas", Integer.toString(replicas));
+        fields.put("groups_leaders", Integer.toString(leaders));
+        fields.put("groups_rebalancing", placement.isRebalancing() ? "1" : "0");
+        fields.put("groups_moves_left", Integer.toString(placement.movesLeft()));
+        return fields;
+    }
+
+    /**
+     * Returns the figures about replicas for this node's {@link dev.huck.raft.api.MemberReport}. The caller is the event
+     * loop, so the figures are those that the previous call has had collected on the thread for groups.
+     */
+    Map<String, Long> figures() {
+        if (groupCount() == 0) {
+            return Map.of();
+        }
+        Figures latest = figures;
+        long age = node.environment().nanoTime() - latest.collectedAt();
+        if (age >= FIGURES_INTERVAL_NANOS && isCollecting.compareAndSet(false, true)) {
+            host.schedule(0, () -> {
+                figures = new Figures(collectFigures(), node.environment().nanoTime());
+                isCollecting.set(false);
+            });
+        }
+        return age < FIGURES_MAX_AGE_NANOS ? latest.values() : Map.of();
+    }
+
+    private Map<String, Long> collectFigures() {
+        Map<String, Long> values = new HashMap<>();
+        for (ReplicaReport replica : replicas()) {
+            String prefix = "group." + replica.group() + ".";
+            values.put(prefix + "condition", conditionCode(replica.condition()));
+            if (replica.isLeader()) {
+                values.put(prefix + "is_leader", 1L);
+            }
+            ReplicaSizes.DiskUsage usage = sizes.diskUsage(replica);
+            if (usage != null) {
+                values.put(prefix + "disk_bytes", usage.totalBytes());
+                values.put(prefix + "snapshot_bytes", usage.snapshotBytes());
+            }
+            Long keys = sizes.keys(replica);
+            if (keys != null) {
+                values.put(prefix + "keys", keys);
+            }
+        }
+        return values;
+    }
+
+    /** Other nodes' status pages read these codes. */
+    private static long conditionCode(ReplicaReport.Condition condition) {
+        return switch (condition) {
+            case HEALTHY -> 0;
+            case CATCHING_UP -> 1;
+            case NO_LEADER -> 2;
+            case FAILING -> 3;
+        };
+    }
+}

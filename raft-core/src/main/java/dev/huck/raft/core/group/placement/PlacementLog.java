@@ -1,0 +1,62 @@
+package dev.huck.raft.core.group.placement;
+
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Describes the changes of the directory of groups that an operator follows in the log. Pure. */
+final class PlacementLog {
+    private PlacementLog() {}
+
+    /**
+     * Returns the log lines for a change.
+     *
+     * @param nodes the ids of the cluster's nodes
+     */
+    static List<String> describe(GroupDirectory before, GroupDirectory after, List<String> nodes) {
+        List<String> lines = new ArrayList<>();
+        if (after.cancellations() != before.cancellations()) {
+            lines.add("rebalancing and draining are cancelled");
+        } else if (before.isRebalancing() != after.isRebalancing()) {
+            lines.add(after.isRebalancing() ? "rebalancing the replicas" : "rebalancing has ended");
+        }
+        for (GroupRecord group : before.groups().values()) {
+            if (after.group(group.name(), group.id()) == null) {
+                lines.add("dropped the group '" + group.name() + "'");
+            }
+        }
+        for (GroupRecord group : after.groups().values()) {
+            GroupRecord earlier = before.group(group.name(), group.id());
+            if (!group.isReady()) {
+                continue;
+            }
+            if (earlier == null || !earlier.isReady()) {
+                lines.add("the group '" + group.name() + "' is ready on " + names(group.nodes()));
+            } else if (!Set.copyOf(earlier.nodes()).equals(Set.copyOf(group.nodes()))) {
+                lines.add("moving the group '" + group.name() + "' from " + names(earlier.nodes()) + " to "
+                        + names(group.nodes()));
+            } else if (earlier.isSettled() && !group.isSettled()) {
+                lines.add("replacing a lost replica of the group '" + group.name() + "'");
+            } else if (!earlier.isSettled() && group.isSettled()) {
+                lines.add("the group '" + group.name() + "' now runs on " + names(group.nodes()) + "; moves left: "
+                        + PlacementPlanner.movesLeft(after, nodes));
+            }
+        }
+        for (String node : after.drained()) {
+            int replicas = after.groupsOn(node).size();
+            boolean isNew = !before.drained().contains(node);
+            if (replicas == 0 && (isNew || !before.groupsOn(node).isEmpty())) {
+                lines.add("node " + node + " is drained, and can be removed");
+            } else if (isNew) {
+                lines.add("draining node " + node + "; replicas to move: " + replicas);
+            }
+        }
+        return lines;
+    }
+
+    private static String names(List<String> nodes) {
+        return String.join(", ", nodes.stream().sorted().toList());
+    }
+}
