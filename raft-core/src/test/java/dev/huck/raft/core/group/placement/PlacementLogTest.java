@@ -24,7 +24,7 @@ class PlacementLogTest {
                 new GroupRecord.Placement(List.of(wanted), false, 1),
                 new GroupRecord.Leadership(voter, 1, wanted),
                 List.of(new ReplicaRecord(2, voter, ReplicaRecord.State.VOTER, 9)));
-        return new GroupDirectory(3, new TreeMap<>(Map.of("orders", group)), new TreeSet<>(List.of(drained)), false, 0);
+        return new GroupDirectory(3, new TreeMap<>(Map.of("orders", group)), new TreeSet<>(List.of(drained)), false, 0, GroupDirectory.EMPTY.shards());
     }
 
     @Test
