@@ -73,6 +73,12 @@
           <artifactId>transport-redcon</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Tests that restart a node need a durable log. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>log-segment</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>
