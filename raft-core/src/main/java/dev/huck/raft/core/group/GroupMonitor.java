@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a node's replicas for health checks, metrics, INFO and the status page. Works only when asked. Thread-safe. */
 public final class GroupMonitor {
@@ -60,12 +61,24 @@ public final class GroupMonitor {
         Map<String, String> problems = host.problems();
         List<ReplicaReport> reports = new ArrayList<>();
         for (GroupRecord group : host.directory().groups().values()) {
-            ReplicaRecord replica = group.replicaOn(self);
-            if (replica != null && replica.state() != ReplicaRecord.State.LEAVING) {
+            ReplicaRecord replica = expectedReplica(group, self);
+            if (replica != null) {
                 reports.add(ReplicaReport.of(group, replica, host.replica(group.name()), problems.get(group.name())));
             }
         }
         return reports;
+    }
+
+    /**
+     * Returns the replica whose health counts on a node; null for none. A lost replica leaves before its successor is
+     * recorded, and counts meanwhile, because the group lacks a voter.
+     */
+    static @Nullable ReplicaRecord expectedReplica(GroupRecord group, String node) {
+        ReplicaRecord replica = group.replicaOn(node);
+        boolean isMovedAway = replica != null
+                && replica.state() == ReplicaRecord.State.LEAVING
+                && !group.nodes().contains(node);
+        return isMovedAway ? null : replica;
     }
 
     /** Returns the checks {@link Health#REPLICAS} and {@link Health#GROUPS}; none in a cluster with one group. */

@@ -42,6 +42,9 @@ public record ReplicaReport(
     /** @param problem why the replica could not be started; null if no start has failed */
     static ReplicaReport of(
             GroupRecord group, ReplicaRecord record, @Nullable RunningReplica running, @Nullable String problem) {
+        if (record.state() == ReplicaRecord.State.LOST || record.state() == ReplicaRecord.State.LEAVING) {
+            return new ReplicaReport(group.name(), record, null, null, Condition.CATCHING_UP, "is being replaced");
+        }
         if (running == null) {
             return problem == null
                     ? new ReplicaReport(group.name(), record, null, null, Condition.CATCHING_UP, "is starting")
