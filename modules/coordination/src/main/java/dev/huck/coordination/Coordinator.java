@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.arity;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.lock.LockFeature;
+import dev.huck.coordination.tree.NamespaceCommands;
 import dev.huck.coordination.tree.TreeFeature;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
 public final class Coordinator implements Machine {
@@ -78,6 +80,11 @@ public final class Coordinator implements Machine {
     @Override
     public CommandTable commands() {
         return commands;
+    }
+
+    @Override
+    public Map<String, UnaryOperator<Command>> groupCommands() {
+        return NamespaceCommands.translations();
     }
 
     @Override

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends the example session from Haret's README to a follower. The replies match the README, except that Haret prints
- * session numbers beside the version, and no version for CREATE. The README's namespace test-ns corresponds to the
- * cluster, whose namespace is named default.
+ * session numbers beside the version, and no version for CREATE. This test uses the namespace default;
+ * {@link NamespacesIT} creates the README's namespace.
  */
 @Tag("ci")
 class HaretReadmeIT {
@@ -52,7 +52,7 @@ class HaretReadmeIT {
             assertReplies(
                     follower, List.of("enter default", "OK", "set union /some/set /some/other/node", "[blah hi]"));
             String other = CoordinatorShell.text(follower.result("enter", "test-ns"));
-            assertTrue(other.startsWith("NOTFOUND a cluster has one namespace, named default"), other);
+            assertTrue(other.startsWith("NOTFOUND "), other);
         }
     }
 

@@ -1,10 +1,12 @@
 package dev.huck.client;
 
 import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
 import io.lettuce.core.RedisCommandExecutionException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +29,15 @@ final class ConnectFailures {
         return named == null ? "" : String.valueOf(named.getMessage());
     }
 
-    /** Returns the node's error reply if the failure was a rejected login or a missing permission. */
-    static Optional<Answer> authenticationError(@Nullable Throwable failure) {
+    /** Returns the node's error reply if the failure was a rejected login, a missing permission or a missing group. */
+    static Optional<Answer> permanentError(@Nullable Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof CommandException && each.getMessage() != null) {
+                Result.Error error = new Result.Error(each.getMessage());
+                if (Set.of("NOPERM", "NOTFOUND").contains(ReplyClassifier.code(error))) {
+                    return Optional.of(Answer.of(error));
+                }
+            }
             if (each instanceof RedisCommandExecutionException && each.getMessage() != null) {
                 Result.Error error = new Result.Error(each.getMessage());
                 switch (ReplyClassifier.code(error)) {

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ExactlyOnceClient;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -83,7 +85,7 @@ public final class HuckClient implements Client {
         lettuce = RedisClient.create(resources);
         lettuce.setOptions(LettuceOptions.create(builder.seeds.get(0).getTimeout(), builder.ssl));
         loop = resources.eventExecutorGroup().next();
-        nodes = new LeaderConnector(lettuce, builder.seeds);
+        nodes = new LeaderConnector(lettuce, builder.seeds, builder.group);
         blockingPool = new BlockingConnectionPool(loop, nodes);
         queue = new HuckClientCommandQueue(loop, nodes, blockingPool);
     }
@@ -319,6 +321,7 @@ public final class HuckClient implements Client {
         private final List<RedisURI> seeds = new ArrayList<>();
         private Duration timeout = Duration.ofSeconds(30);
         private SslOptions ssl = SslOptions.create();
+        private String group = Groups.DEFAULT;
 
         private Builder() {}
 
@@ -351,6 +354,19 @@ public final class HuckClient implements Client {
             seeds.add(RedisURI.builder(uri)
                     .withTimeout(isUnlimited ? DEFAULT_CONNECT_TIMEOUT : uri.getTimeout())
                     .build());
+            return this;
+        }
+
+        /**
+         * Sends all commands to a Raft group, such as a namespace of the coordinator. The client selects the group on
+         * each connection, and follows that group's leader. While the group does not exist, commands fail with
+         * {@code NOTFOUND}.
+         *
+         * @param name the group's name; {@link Groups#DEFAULT} by default
+         * @return this
+         */
+        public Builder group(String name) {
+            group = Objects.requireNonNull(name, "name");
             return this;
         }
 

@@ -198,8 +198,8 @@ final class HuckClientCommandQueue {
         isConnecting = false;
         if (node == null) {
             problem = ConnectFailures.message(failure);
-            ConnectFailures.authenticationError(failure).ifPresent(refusal -> {
-                // Do not try another node: all nodes have the same users, so the login would fail there too.
+            ConnectFailures.permanentError(failure).ifPresent(refusal -> {
+                // Do not try another node: all nodes have the same users and groups, so it would refuse too.
                 unsent.forEach(request -> request.complete(refusal));
                 unsent.clear();
             });

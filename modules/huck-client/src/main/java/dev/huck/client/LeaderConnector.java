@@ -1,5 +1,6 @@
 package dev.huck.client;
 
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Result;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -23,6 +24,7 @@ final class LeaderConnector {
     private final RedisClient lettuce;
     private final NodeAddresses members;
     private final Duration connectTimeout;
+    private final String group;
     /**
      * The address of the last failed connection attempt. Other nodes may still report that node as the leader for a
      * while.
@@ -34,7 +36,8 @@ final class LeaderConnector {
     private final CommandCategories categories = new CommandCategories();
     private final Set<NodeConnection> connections = ConcurrentHashMap.newKeySet();
 
-    LeaderConnector(RedisClient lettuce, List<RedisURI> seeds) {
+    LeaderConnector(RedisClient lettuce, List<RedisURI> seeds, String group) {
+        this.group = group;
         this.lettuce = lettuce;
         this.members = new NodeAddresses(seeds);
         this.connectTimeout = seeds.get(0).getTimeout();
@@ -70,7 +73,7 @@ final class LeaderConnector {
     /** Like {@link #connect}, but connects to the given node, whether or not that node leads. */
     CompletionStage<NodeConnection> connectTo(
             String address, @Nullable String database, BiConsumer<NodeConnection, String> moved) {
-        return open(address)
+        return openInGroup(address)
                 .thenCompose(node -> initializeConnection(node, moved))
                 .thenCompose(node -> select(node, database));
     }
@@ -84,10 +87,10 @@ final class LeaderConnector {
     }
 
     private CompletionStage<NodeConnection> connectToAny(BiConsumer<NodeConnection, String> moved) {
-        return open(nextAddress()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
+        return openInGroup(nextAddress()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
                 .thenCompose(named -> named.isEmpty()
                         ? CompletableFuture.completedFuture(first)
-                        : open(named.get())
+                        : openInGroup(named.get())
                                 .handle((second, problem) ->
                                         problem == null ? replaceConnection(first, second) : first))
                 .thenCompose(connection -> initializeConnection(connection, moved)));
@@ -111,6 +114,18 @@ final class LeaderConnector {
                 .thenCompose(
                         node -> withTimeout(node, node.send("PING")).whenComplete((reply, failure) -> node.close()))
                 .handle((reply, failure) -> failure == null);
+    }
+
+    /** Opens a connection and selects the group. The nodes are fetched first, because a group knows only its own. */
+    private CompletionStage<NodeConnection> openInGroup(String address) {
+        if (group.equals(Groups.DEFAULT)) {
+            return open(address);
+        }
+        return open(address).thenCompose(node -> {
+            node.send("RAFTPEERS").thenAccept(this::learnPeers);
+            return withTimeout(node, node.send("RAFT", "GROUP", "USE", group).thenApply(Result::orThrow))
+                    .thenApply(selected -> node);
+        });
     }
 
     private CompletionStage<NodeConnection> open(String address) {
@@ -181,7 +196,9 @@ final class LeaderConnector {
             }
         });
         node.send("CLIENT", "MAINT_NOTIFICATIONS", "ON", "moving-endpoint-type", "external-ip");
-        node.send("RAFTPEERS").thenAccept(this::learnPeers);
+        if (group.equals(Groups.DEFAULT)) {
+            node.send("RAFTPEERS").thenAccept(this::learnPeers);
+        }
         CompletionStage<Result> reads = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read");
         CompletionStage<Result> blocking = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "blocking");
         return withTimeout(node, reads.thenAcceptBoth(blocking, categories::update))

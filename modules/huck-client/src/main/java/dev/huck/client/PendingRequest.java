@@ -86,6 +86,10 @@ final class PendingRequest {
 
     /** Returns an error if the request contains a command that this client does not support; otherwise empty. */
     Optional<Answer> checkSupported() {
+        if (commands.stream().anyMatch(PendingRequest::selectsGroup)) {
+            return Optional.of(ReplyClassifier.refused(new Result.Error("ERR RAFT GROUP USE applies to one connection,"
+                    + " and this client may change connections: use HuckClient.builder().group(name)")));
+        }
         return commands.stream()
                 .filter(PendingRequest::changesConnectionState)
                 .findFirst()
@@ -93,6 +97,10 @@ final class PendingRequest {
                         new Result.Error("ERR " + command.name().toUpperCase(Locale.ROOT)
                                 + " applies to one connection, and this client may change connections: use transaction(),"
                                 + " read options, or a plain Redis client")));
+    }
+
+    private static boolean selectsGroup(Command command) {
+        return command.name().equals("raft") && command.count() > 1 && command.is(0, "group") && command.is(1, "use");
     }
 
     private static boolean changesConnectionState(Command command) {

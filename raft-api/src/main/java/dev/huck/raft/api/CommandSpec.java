@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code denyoom}, {@code may_grow}: a write that is refused while the heap is nearly full.
  *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} delays the command, even if it is not a {@code write}.
+ *   <li>{@code no_resend}: a blocking command that changes state before it blocks. If its replica moves away, the command
+ *       fails with {@code UNKNOWN} instead of being sent to another replica.
  *   <li>{@code internal}: the command is a replacement for another command. Only users with all permissions may send it
  *       directly.
  *   <li>{@code channel_first}, {@code channels_only}, {@code patterns_only}: the first argument is a channel, all

@@ -21,10 +21,10 @@ final class ChangeStreamResource {
     private static final String UNAVAILABLE_MESSAGE =
             "this node can't tell what has changed; try again, or on another node";
 
-    private final TreeChangeBroadcaster changes;
+    private final ServedNamespaces namespaces;
 
-    ChangeStreamResource(TreeChangeBroadcaster changes) {
-        this.changes = changes;
+    ChangeStreamResource(ServedNamespaces namespaces) {
+        this.namespaces = namespaces;
     }
 
     CompletionStage<Response> answer(Request request, boolean withChildren, @Nullable String after) {
@@ -52,7 +52,7 @@ final class ChangeStreamResource {
 
     private CompletionStage<Response> after(Request request, boolean withChildren, long last) {
         String key = KeysHttpResource.path(request);
-        return changes.find(last, key, withChildren).thenApply(window -> {
+        return namespaces.changes(request).find(last, key, withChildren).thenApply(window -> {
             if (window == null) {
                 return unavailable(request);
             }
@@ -66,7 +66,7 @@ final class ChangeStreamResource {
 
     private Response open(Request request, boolean withChildren, long position) {
         TreeChangeSubscriber reader =
-                new TreeChangeSubscriber(changes, KeysHttpResource.path(request), withChildren, position);
+                new TreeChangeSubscriber(namespaces.changes(request), KeysHttpResource.path(request), withChildren, position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 

@@ -25,7 +25,7 @@ final class CommandErrorHttpMapper {
                 switch (text.substring(0, space)) {
                     case "CONFLICT" -> conflict;
                     case "NOTFOUND" -> 404;
-                    case "WRONGTYPE", "INUSE" -> 409;
+                    case "WRONGTYPE", "INUSE", "EXISTS" -> 409;
                     case "GONE", "ENDED" -> 410;
                     case "TOOLARGE" -> 413;
                     default -> 0;

@@ -1,11 +1,12 @@
 package dev.huck.coordination.http;
 
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Result;
 import dev.huck.service.http.DataBrowser;
 import dev.huck.service.http.DataTable;
 import dev.huck.service.http.Request;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Shows the tree and the locks on the status page, by sending commands as the user of the page. */
@@ -22,11 +23,29 @@ final class CoordinatorDataBrowser implements DataBrowser {
 
     @Override
     public CompletionStage<List<View>> views(Request request) {
-        return CompletableFuture.completedFuture(VIEWS);
+        return request.client().send("list-namespaces").thenApply(reply -> {
+            List<Result> names = reply instanceof Result.Array array ? array.elements() : List.of();
+            List<View> views = names.stream()
+                    .flatMap(name -> VIEWS.stream().map(view -> inNamespace(name.asString(), view)))
+                    .toList();
+            return views.isEmpty() ? VIEWS : views;
+        });
+    }
+
+    private static View inNamespace(String name, View view) {
+        return name.equals(Groups.DEFAULT)
+                ? view
+                : new View(name + "/" + view.id(), name + ": " + view.label(), view.filterLabel());
     }
 
     @Override
-    public CompletionStage<DataTable> list(Request request, String view, String filter, String cursor) {
+    public String group(String view) {
+        return view.contains("/") ? view.substring(0, view.indexOf('/')) : Groups.DEFAULT;
+    }
+
+    @Override
+    public CompletionStage<DataTable> list(Request request, String id, String filter, String cursor) {
+        String view = id.substring(id.indexOf('/') + 1);
         if (VIEWS.stream().noneMatch(each -> each.id().equals(view))) {
             throw new CommandException("ERR there is no such view: reload the page");
         }

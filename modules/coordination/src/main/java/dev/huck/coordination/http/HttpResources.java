@@ -8,6 +8,7 @@ import dev.huck.service.http.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -23,17 +24,24 @@ public final class HttpResources implements ResourceProvider {
         HttpTaskScheduler scheduler = new HttpTaskScheduler(node);
         Response description = description();
         Resource openApi = request -> CompletableFuture.completedFuture(description);
-        return Map.of(
-                "/api/keys/*",
-                        new KeysHttpResource(new ChangeStreamResource(new TreeChangeBroadcaster(node, scheduler))),
-                "/api/locks/*", new LocksHttpResource(scheduler),
-                "/api/sessions/*", new SessionsHttpResource(),
+        Map<String, Resource> all = new HashMap<>(Map.of(
+                "/api/namespaces/*", new NamespacesHttpResource(),
                 "/page/data/coordinator", new DataBrowserResource(new CoordinatorDataBrowser()),
                 "/api/info", new ClusterInfoHttpResource(),
                 "/api/openapi.json", openApi,
                 "/api/swagger.json", openApi,
                 "/keys/*", new RaftKvKeysResource(),
-                "/cluster/join/", new ClusterJoinHttpResource());
+                "/cluster/join/", new ClusterJoinHttpResource()));
+        ServedNamespaces namespaces = new ServedNamespaces(node, scheduler);
+        Map<String, Resource> inEachNamespace = Map.of(
+                "/keys/*", new KeysHttpResource(new ChangeStreamResource(namespaces)),
+                "/locks/*", new LocksHttpResource(scheduler, namespaces),
+                "/sessions/*", new SessionsHttpResource());
+        inEachNamespace.forEach((path, resource) -> {
+            all.put("/api" + path, resource);
+            all.put(NamespacedResource.ROOT + "/{name}" + path, new NamespacedResource(resource));
+        });
+        return all;
     }
 
     private static Response description() {

@@ -1,6 +1,5 @@
 package dev.huck.coordination.http;
 
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Role;
 import java.util.concurrent.Executors;
@@ -10,14 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs the background tasks of the HTTP endpoints, and the local client that those tasks use. Both stop
- * when the node stops.
+ * The thread that runs the background tasks of the HTTP endpoints. It stops when the node stops.
  */
 final class HttpTaskScheduler {
     private static final Logger log = LoggerFactory.getLogger(HttpTaskScheduler.class);
 
     private final Node node;
-    private final Client client;
+    
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread created = new Thread(task, "huck-http");
         created.setDaemon(true);
@@ -26,20 +24,13 @@ final class HttpTaskScheduler {
 
     HttpTaskScheduler(Node node) {
         this.node = node;
-        this.client = node.client();
         every(1, this::stopIfNodeStopped);
     }
 
     private void stopIfNodeStopped() {
         if (node.status().role() == Role.SHUTDOWN) {
-            client.close();
             thread.shutdownNow();
         }
-    }
-
-    /** Returns a client with all permissions. Callers must check the user's permissions beforehand. */
-    Client client() {
-        return client;
     }
 
     /** Runs a task after the tasks submitted earlier. Does nothing once the node has stopped. */

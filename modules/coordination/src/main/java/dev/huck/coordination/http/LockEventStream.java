@@ -208,7 +208,8 @@ final class LockEventStream implements StreamSource {
         if (result instanceof Result.Int) {
             renewedAt = asked;
             confirm();
-        } else if (result instanceof Result.Error error && error.message().startsWith("ENDED ")) {
+        } else if (result instanceof Result.Error error
+                && (error.message().startsWith("ENDED ") || error.message().startsWith("NOTFOUND "))) {
             reportLost();
         }
     }

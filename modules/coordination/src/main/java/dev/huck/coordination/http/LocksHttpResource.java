@@ -20,11 +20,11 @@ final class LocksHttpResource implements Resource {
     /** The time to live of the session, and so how long a lock stays held after this node has died. */
     static final int TTL_SECONDS = 15;
 
-    private final HttpTaskScheduler scheduler;
+    private final ServedNamespaces namespaces;
     private final Set<LockEventStream> open = ConcurrentHashMap.newKeySet();
 
-    LocksHttpResource(HttpTaskScheduler scheduler) {
-        this.scheduler = scheduler;
+    LocksHttpResource(HttpTaskScheduler scheduler, ServedNamespaces namespaces) {
+        this.namespaces = namespaces;
         scheduler.every(1, () -> open.forEach(LockEventStream::tick));
     }
 
@@ -59,7 +59,7 @@ final class LocksHttpResource implements Resource {
 
     private Response begin(Request request, String session, Answer answer, long asked) {
         LockEventStream stream = new LockEventStream(
-                scheduler.client(), request.client(), System::nanoTime, request.below(), session, asked, open);
+                namespaces.client(request), request.client(), System::nanoTime, request.below(), session, asked, open);
         if (answer.result() instanceof Result.Error && !LockEventStream.isRetryable(answer)) {
             stream.closed();
             return CommandErrorHttpMapper.of(answer);

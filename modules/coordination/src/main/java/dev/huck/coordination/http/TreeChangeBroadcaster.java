@@ -1,11 +1,12 @@
 package dev.huck.coordination.http;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.feature.Namespace;
 import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.MessageListener;
-import dev.huck.raft.api.Node;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.service.http.ServerSentEvent;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the changes of the tree to the HTTP clients that have subscribed to them on this node.
+ * Sends the changes of a namespace's tree to the HTTP clients that have subscribed to them on this node.
  *
  * <p>The state machine keeps the recent changes, so a subscriber needs no queue, only a position in that history.
  * Subscribers that are up to date share one position, and each change is read and encoded once for all of them. A
@@ -40,9 +41,11 @@ final class TreeChangeBroadcaster implements MessageListener {
     /** The interval between heartbeats. Proxies often close connections that have been idle for a minute. */
     private static final int HEARTBEAT_SECONDS = 15;
 
-    private final Node node;
+    private final Namespace namespace;
+    private final Client client;
+    private final Runnable subscription;
     private final HttpTaskScheduler scheduler;
-    private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
+    private final LeaderLossMonitor leaderLossMonitor;
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
     /** The number of the newest change that the state machine has announced on this node. */
@@ -63,11 +66,24 @@ final class TreeChangeBroadcaster implements MessageListener {
     private boolean isReading;
     private int seconds;
 
-    TreeChangeBroadcaster(Node node, HttpTaskScheduler scheduler) {
-        this.node = node;
+    /** @param client a client of the namespace, with all permissions */
+    TreeChangeBroadcaster(
+            Namespace namespace, Client client, HttpTaskScheduler scheduler, LeaderLossMonitor leaderLossMonitor) {
+        this.namespace = namespace;
+        this.client = client;
         this.scheduler = scheduler;
-        node.listen(CHANNEL, this);
-        scheduler.every(1, this::tick);
+        this.leaderLossMonitor = leaderLossMonitor;
+        this.subscription = namespace.listen(CHANNEL, this);
+    }
+
+    /** Ends all streams, because the namespace has been dropped. Scheduler's thread only. */
+    void onDrop() {
+        List.copyOf(upToDate).forEach(subscriber -> subscriber.closeAsGone(position));
+        List.copyOf(lagging).forEach(subscriber -> subscriber.closeAsGone(subscriber.position()));
+    }
+
+    void stopListening() {
+        subscription.run();
     }
 
     @Override
@@ -115,17 +131,17 @@ final class TreeChangeBroadcaster implements MessageListener {
     }
 
     private CompletionStage<@Nullable TreeChangesReply> ask(ReadOptions options, Command command) {
-        return scheduler.client().send(options, command).thenApply(result -> TreeChangesReply.of(Answer.of(result)));
+        return client.send(options, command).thenApply(result -> TreeChangesReply.of(Answer.of(result)));
     }
 
     private void read(Command command, Consumer<@Nullable TreeChangesReply> then) {
-        ask(ReadOptions.at(Consistency.LOW), command)
+        ask(ReadOptions.at(namespace.consistencyAfterNotification()), command)
                 .whenComplete((window, error) -> scheduler.run(() -> then.accept(error == null ? window : null)));
     }
 
     /** Registers a callback that ends a stream when this node has no leader; see {@link LeaderLossMonitor#add}. */
     Runnable onLeaderLoss(Runnable end) {
-        return leaderLossMonitor.add(node, end);
+        return leaderLossMonitor.add(namespace, end);
     }
 
     void add(TreeChangeSubscriber subscriber) {
@@ -300,7 +316,7 @@ final class TreeChangeBroadcaster implements MessageListener {
     }
 
     /** Retries failed reads, and sends heartbeats so that clients and proxies keep their connections open. */
-    private void tick() {
+    void tick() {
         List.copyOf(lagging).forEach(this::catchUp);
         read();
         if (++seconds % HEARTBEAT_SECONDS == 0 && !upToDate.isEmpty()) {

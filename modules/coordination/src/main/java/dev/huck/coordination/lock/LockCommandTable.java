@@ -149,7 +149,10 @@ final class LockCommandTable {
                 atLeast(LockAcquireRequest.fixedArgumentCount(kind)),
                 withExpiryUnlessBlocking(
                         handler, command -> LockAcquireRequest.of(kind, command).mayBlock()),
-                spec -> withPathKey(spec).help(summary, syntax).check(command -> LockAcquireRequest.of(kind, command)));
+                // A repeated command gets another implicit session, which a barrier would count as another party.
+                spec -> withPathKey(kind.isBarrier() ? spec.flags("no_resend") : spec)
+                        .help(summary, syntax)
+                        .check(command -> LockAcquireRequest.of(kind, command)));
     }
 
     private void release(CommandTable.Builder table, SynchronizationPrimitiveKind kind, String name, String summary) {

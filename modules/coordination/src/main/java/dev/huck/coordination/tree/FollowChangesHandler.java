@@ -1,6 +1,7 @@
 package dev.huck.coordination.tree;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.feature.Namespace;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
@@ -25,6 +26,7 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
 
     private final TreeChangeFilter filter;
     private final ByteConnection connection;
+    private final Namespace namespace;
     private final Client client;
     private final FollowChangesReplyEncoder encoder;
     private final Runnable stopListening;
@@ -42,9 +44,10 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     private FollowChangesHandler(Caller caller, TreeChangeFilter filter, ByteConnection connection) {
         this.filter = filter;
         this.connection = connection;
-        this.client = connection.node().client();
+        this.namespace = new Namespace(connection.node(), caller.group());
+        this.client = namespace.client();
         this.encoder = new FollowChangesReplyEncoder(caller.protocol());
-        this.stopListening = connection.node().listen(TreeStore.CHANNEL, this);
+        this.stopListening = namespace.listen(TreeStore.CHANNEL, this);
     }
 
     static ByteHandler of(
@@ -56,7 +59,7 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
 
     /** Reads the newest change number with a linearizable read, because this node may lag behind the cluster. */
     private synchronized void begin(LeaderLossMonitor leaderLossMonitor) {
-        cancelLeaderLossCallback = leaderLossMonitor.add(connection.node(), this::onLeaderLoss);
+        cancelLeaderLossCallback = leaderLossMonitor.add(namespace, this::onLeaderLoss);
         client.send(Consistency.HIGH, Command.of("key", "get", "/")).thenAccept(this::begin);
     }
 
@@ -113,7 +116,7 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     private void read() {
         isReading = true;
         hasNewChanges = false;
-        client.send(Consistency.LOW, filter.changesAfter(position)).thenAccept(this::sendChanges);
+        client.send(namespace.consistencyAfterNotification(), filter.changesAfter(position)).thenAccept(this::sendChanges);
     }
 
     private synchronized void sendChanges(Result changes) {

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>Addresses, credentials, TLS and timeouts are those of the {@link HuckClient}. Close sessions and watches before
+ * <p>Addresses, credentials, TLS and timeouts are those of the {@link HuckClient}, and its
+ * {@linkplain HuckClient.Builder#group group} is the namespace. Close sessions and watches before
  * that client. Thread-safe.
  */
 public final class CoordinationClient {

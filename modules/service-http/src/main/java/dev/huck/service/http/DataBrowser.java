@@ -1,5 +1,6 @@
 package dev.huck.service.http;
 
+import dev.huck.raft.api.Groups;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -49,4 +50,14 @@ public interface DataBrowser {
      * @return the page
      */
     CompletionStage<DataTable> open(Request request, String view, String item, String cursor);
+
+    /**
+     * Returns the Raft group that has the data of a list. {@link Request#client} sends its commands there.
+     *
+     * @param view the id of the list, as the user has sent it
+     * @return the group's name; {@link Groups#DEFAULT} by default
+     */
+    default String group(String view) {
+        return Groups.DEFAULT;
+    }
 }

@@ -34,6 +34,11 @@ public final class DataBrowserResource implements Resource {
     }
 
     @Override
+    public String group(Request request) {
+        return browser.group(request.query("view").orElse(""));
+    }
+
+    @Override
     public CompletionStage<Response> answer(Request request) {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(this::read)

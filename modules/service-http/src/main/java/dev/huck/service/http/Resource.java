@@ -1,5 +1,6 @@
 package dev.huck.service.http;
 
+import dev.huck.raft.api.Groups;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -70,5 +71,17 @@ public interface Resource {
      */
     default boolean allowsAnyOrigin() {
         return false;
+    }
+
+    /**
+     * Returns the Raft group to which {@link Request#client} sends the commands of a request. The request is refused with
+     * status 404 if the group does not exist, and with 403 if its user may not run {@code RAFT GROUP USE} for the group.
+     * Not called for a resource that {@linkplain #isOpen is open}.
+     *
+     * @param request a request whose body has not arrived yet
+     * @return the group's name; {@link Groups#DEFAULT} by default
+     */
+    default String group(Request request) {
+        return Groups.DEFAULT;
     }
 }

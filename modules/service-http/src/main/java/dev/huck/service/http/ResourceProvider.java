@@ -14,7 +14,8 @@ public interface ResourceProvider {
      *
      * @param node the node, for work that the resources do outside of requests
      * @return the resources by path: {@code /livez} matches one path, and {@code /api/keys/*} matches {@code /api/keys}
-     *     and every path below it. The longest match wins
+     *     and every path below it. One segment may be written as <code>{name}</code>, which matches any segment. The
+     *     longest match wins
      */
     Map<String, Resource> open(Node node);
 }

@@ -205,13 +205,16 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         pendingRequest = begun;
-        if (resource.isOpen()) {
+        if (resource.isOpen() && authenticator.hasLeftDefaultGroup()) {
+            whenDone(authenticator.reset(), done -> expectBody(begun));
+        } else if (resource.isOpen()) {
             expectBody(begun);
         } else {
             whenDone(
                     authenticator.authenticate(
                             head.headers().get(HttpHeaderNames.AUTHORIZATION),
-                            begun.bodyMayExceed(Resource.SHORT_BODY)),
+                            begun.bodyMayExceed(Resource.SHORT_BODY),
+                            resource.group(begun)),
                     loginResult -> {
                         Optional<Response> loginFailure = loginResult.join();
                         if (loginFailure.isPresent()) {

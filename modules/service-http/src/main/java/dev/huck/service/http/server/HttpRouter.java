@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class HttpRouter {
     private static final Logger log = LoggerFactory.getLogger(HttpRouter.class);
     private static final String WILDCARD_SUFFIX = "/*";
+    private static final String PLACEHOLDER = "{name}";
 
     /** The resources, ordered by descending path length, so that the longest match wins. */
     private final List<Map.Entry<String, Resource>> byPath;
@@ -74,8 +75,8 @@ final class HttpRouter {
     /** Returns the route to the matching resource, or to a fixed response for an unknown path or method. */
     Route route(String method, String path) {
         for (Map.Entry<String, Resource> each : byPath) {
-            String own = each.getKey();
-            int end = own.endsWith(WILDCARD_SUFFIX) ? own.length() - WILDCARD_SUFFIX.length() : own.length();
+            String own = withSegmentOf(path, each.getKey());
+            int end = each.getKey().endsWith(WILDCARD_SUFFIX) ? own.length() - WILDCARD_SUFFIX.length() : own.length();
             boolean isBelow = end < own.length() && path.length() > end && path.charAt(end) == '/';
             if (path.startsWith(own.substring(0, end)) && (path.length() == end || isBelow)) {
                 return new Route(forMethod(each.getValue(), method), path.substring(end));
@@ -83,6 +84,16 @@ final class HttpRouter {
         }
         String known = byPath.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
         return new Route(fixedResponse(Response.text(404, "there is nothing here; try " + known)), "");
+    }
+
+    /** Replaces the placeholder in a resource's path by the segment that the request's path has in that place. */
+    private static String withSegmentOf(String path, String pattern) {
+        int start = pattern.indexOf(PLACEHOLDER);
+        if (start < 0 || path.length() <= start) {
+            return pattern;
+        }
+        int slash = path.indexOf('/', start);
+        return pattern.replace(PLACEHOLDER, path.substring(start, slash < 0 ? path.length() : slash));
     }
 
     private static Resource forMethod(Resource resource, String method) {

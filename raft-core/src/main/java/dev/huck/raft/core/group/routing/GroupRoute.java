@@ -427,7 +427,12 @@ final class GroupRoute {
                     && sent.isEmpty()
                     && ReplyCodec.errorOf(reply.bytes()) != null
                     && ReplyCodec.isError(reply.bytes(), "UNBLOCKED")) {
-                held.addFirst(request.sentAt(context.now()));
+                if (hasFlag(request, "no_resend")) {
+                    request.fail("UNKNOWN the replica of the group '" + name
+                            + "' has moved while the command waited; the command may take effect");
+                } else {
+                    held.addFirst(request.sentAt(context.now()));
+                }
                 return;
             } else {
                 lastAnswered = request.slot() == null ? lastAnswered : request.slot();

@@ -15,6 +15,7 @@ public final class CommandInfoReply {
             "channel_first",
             "channels_only",
             "may_grow",
+            "no_resend",
             "may_replicate",
             "never_queued",
             "patterns_only",
