@@ -53,6 +53,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
     /** Selects a group before the first command. */
     public void select(String group) {
         if (!group.equals(Groups.DEFAULT)) {
+            home.onGroupSelected(group); // The router starts only with the first command.
             startRouting().select(group);
         }
     }
