@@ -43,6 +43,12 @@ final class HuckCampaign implements Callable<Integer> {
     private int groups;
 
     @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "start the nodes with this many shards, and keep moving their replicas (default: none)")
+    private int shards;
+
+    @Option(
             names = "--faults",
             paramLabel = "LIST",
             description = "comma-separated kinds of faults from the list below, or all (the default)")
@@ -106,10 +112,10 @@ final class HuckCampaign implements Callable<Integer> {
             throw new ParameterException(
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
         }
-        if (groups < 0 || (layout().hasManyGroups() && nodes <= DataLayout.REPLICAS)) {
+        if (groups < 0 || shards < 0 || (groups > 0 && shards > 0) || (layout().hasManyGroups() && nodes <= DataLayout.REPLICAS)) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--groups needs a positive number, and --nodes 4 or more, so that replicas can move");
+                    "give either --groups or --shards a positive number, with --nodes 4 or more, so that replicas can move");
         }
         Set<CampaignFaultKind> kinds = kinds();
         if (layout().hasManyGroups() && kinds.removeIf(CampaignFaultKind::removesNode) && !faults.equals("all")) {
@@ -134,7 +140,7 @@ final class HuckCampaign implements Callable<Integer> {
     }
 
     private DataLayout layout() {
-        return new DataLayout(groups, 0);
+        return new DataLayout(groups, shards);
     }
 
     private Set<CampaignFaultKind> kinds() {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs {@code bin/huck-campaign} as a user would: five nodes keep their guarantees for ten cycles, and planted bugs are
@@ -75,6 +77,18 @@ class FaultCampaignIT {
         }
         left.addAll(nodes());
         assertEquals(List.of(), left.stream().filter(ProcessHandle::isAlive).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--groups=3", "--shards=6"})
+    void nothingIsLostOrStaleWhileReplicasMove(String layout) throws Exception {
+        String[] options = {"--nodes", "4", "--cycles", "4", "--faults", "kill-leader,kill-follower,kill-all,pause-leader"};
+        try (LauncherProcess program = start(options, layout)) {
+            String all = program.readUntil("election-timeout=");
+            assertEquals(0, program.awaitExit(), all);
+            assertTrue(all.contains("cycles=4 moves="), all);
+            assertTrue(all.contains(" lost=0 stale=0 violations=0 unavailability "), all);
+        }
     }
 
     @Test
