@@ -248,6 +248,23 @@ class RatisGroupsTest {
     }
 
     @Test
+    void newReplicaStartsInTheTermOfTheLastKnownLeader() throws Exception {
+        startCluster("a", "b", "c");
+        await(node("a").groups().create("orders", "default", List.of("a", "b")));
+        long term = status("a", "orders").term();
+        kill("b");
+
+        // The group has no majority, so no leader contacts the new replica.
+        CompletionStage<Void> placed = node("c").groups().place("orders", List.of("a", "b", "c"));
+        eventually("the new replica", () -> node("c").groups().replica("orders").isPresent());
+        assertEquals(Role.LEARNER, status("c", "orders").role());
+        assertEquals(term, status("c", "orders").term());
+
+        restart("b");
+        await(placed);
+    }
+
+    @Test
     void firstGroupNeedsAllNodesAndMarksTheirDirectories() throws Exception {
         startCluster("a", "b", "c");
         kill("c");
