@@ -25,6 +25,7 @@ final class RelayedConnection implements GroupConnection {
     private final Queue<CompletableFuture<Boolean>> unblockResults = new ConcurrentLinkedQueue<>();
     private @Nullable ConnectionSettings sentSettings;
     private long consumedBytes;
+    private boolean isClosed;
 
     RelayedConnection(OutboundLink link, long number, Listener listener) {
         this.link = link;
@@ -73,7 +74,8 @@ final class RelayedConnection implements GroupConnection {
     @Override
     public void consumed(long bytes) {
         consumedBytes += bytes;
-        if (consumedBytes > WINDOW_BYTES / 4) {
+        // A client may close its connection while it handles a reply, and a later message would end the whole link.
+        if (consumedBytes > WINDOW_BYTES / 4 && !isClosed) {
             out.begin(RelayMessageType.CONSUMED);
             out.number(consumedBytes);
             consumedBytes = 0;
@@ -99,6 +101,7 @@ final class RelayedConnection implements GroupConnection {
 
     @Override
     public void close() {
+        isClosed = true;
         out.begin(RelayMessageType.CLOSE);
         flush();
         link.remove(this);
