@@ -2,6 +2,7 @@ package dev.huck.raft.core.group.env;
 
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,9 +11,6 @@ import org.slf4j.MDC;
 
 /** A real thread of {@link SharedThreadPools}, and what its users need to know of each other. Thread-safe. */
 final class PooledThread {
-    /** The key under which log messages find the name of their group. */
-    private static final String GROUP_KEY = "group";
-
     final EventThread thread;
 
     private final AtomicInteger users = new AtomicInteger();
@@ -70,7 +68,7 @@ final class PooledThread {
     void run(Object user, String group, Runnable task) {
         if (!loggedGroup.equals(group) && thread.isCurrent()) {
             loggedGroup = group;
-            MDC.put(GROUP_KEY, group);
+            MDC.put(ReplicaIdentity.LOG_KEY, group);
         }
         running = user;
         try {
