@@ -175,7 +175,8 @@ final class ReplicaMover {
     private long replicaFolders() throws IOException {
         long count = 0;
         for (NodeProcess node : cluster.nodes()) {
-            Path parent = node.data().resolve("groups");
+            Path ofRatis = node.data().resolve("ratis");
+            Path parent = (Files.isDirectory(ofRatis) ? ofRatis : node.data()).resolve("groups");
             if (Files.isDirectory(parent)) {
                 try (Stream<Path> folders = Files.list(parent)) {
                     count += folders.count();
