@@ -11,12 +11,15 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.group.connection.LocalGroupConnection;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.command.ReadConsistencyCommands;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -41,6 +44,8 @@ final class ConnectionRouter {
 
     /** The routes to other groups that may still have unanswered commands. */
     private final List<GroupRoute> routes = new ArrayList<>();
+    /** The latest route to each group that the client has selected. */
+    private final Map<String, GroupRoute> latestRoutes = new HashMap<>();
 
     private final CommandGate gate;
     private final ShardRoutes shardRoutes;
@@ -211,6 +216,13 @@ final class ConnectionRouter {
         selected = group.equals(Groups.DEFAULT) ? homeRoute : new GroupRoute(context, group, id);
         if (!selected.equals(homeRoute)) {
             routes.add(selected);
+            GroupRoute previous = latestRoutes.put(group, selected);
+            if (previous != null) {
+                selected.follow(previous);
+            } else {
+                GroupDirectory directory = context.locator().directory();
+                latestRoutes.keySet().removeIf(name -> !name.equals(group) && directory.group(name) == null);
+            }
         }
     }
 

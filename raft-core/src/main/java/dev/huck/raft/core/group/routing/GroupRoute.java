@@ -52,6 +52,10 @@ final class GroupRoute {
 
     private @Nullable Machine prototype;
     private @Nullable Link link;
+    /** The client's previous route to this group, until that route has answered all its commands. */
+    private @Nullable GroupRoute predecessor;
+
+    private @Nullable GroupRoute successor;
     private long seenVersion;
     private boolean isResolving;
     private boolean isRetryScheduled;
@@ -119,7 +123,24 @@ final class GroupRoute {
 
     /** Whether the route has neither commands nor a connection. */
     boolean isIdle() {
-        return held.isEmpty() && link == null;
+        return held.isEmpty() && link == null && predecessor == null;
+    }
+
+    /** Orders this new route's commands after those that the client sent when it had selected the group before. */
+    void follow(GroupRoute previous) {
+        predecessor = previous;
+        previous.successor = this;
+        previous.handOverIfIdle();
+    }
+
+    private void handOverIfIdle() {
+        GroupRoute next = successor;
+        if (next != null && isIdle()) {
+            successor = null;
+            next.predecessor = null;
+            next.seenIndex = next.id == id ? seenIndex : 0;
+            next.advance();
+        }
     }
 
     void add(RoutedCommand request) {
@@ -159,6 +180,13 @@ final class GroupRoute {
     }
 
     private void advance() {
+        if (predecessor == null) {
+            sendHeld();
+            handOverIfIdle();
+        }
+    }
+
+    private void sendHeld() {
         if (!held.isEmpty() && !output.isEnding()) {
             Link ready = connect();
             while (ready != null && !held.isEmpty()) {
