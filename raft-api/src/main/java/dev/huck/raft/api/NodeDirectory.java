@@ -2,6 +2,7 @@ package dev.huck.raft.api;
 
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -88,6 +89,30 @@ public interface NodeDirectory extends AutoCloseable {
      */
     default DirectoryChange forceConfigurationBefore(long index, int ordinal) {
         throw new HuckException.StartFailed("ERR commands can only be dropped from the log of Huck's own engine", null);
+    }
+
+    /**
+     * Lists the {@linkplain Groups groups}, other than the default group, that have data here. {@link #verify},
+     * {@link #repair} and {@link #convert} cover these groups too; the other methods concern the default group.
+     *
+     * @return for each group its name, followed by a dot and a number if its folder has one
+     */
+    default List<String> groups() {
+        return List.of();
+    }
+
+    /**
+     * Selects one group.
+     *
+     * @param name a group's name, an element of {@link #groups}, or {@link Groups#DEFAULT}
+     * @return the group's data alone; valid until this directory is closed, which also closes the result
+     * @throws HuckException.StartFailed if there is no such group here
+     */
+    default NodeDirectory group(String name) {
+        if (name.equals(Groups.DEFAULT)) {
+            return this;
+        }
+        throw new HuckException.StartFailed("ERR there is no group '" + name + "' here, only the group 'default'", null);
     }
 
     /** Closes the directory, so that the node can be started. Idempotent. */

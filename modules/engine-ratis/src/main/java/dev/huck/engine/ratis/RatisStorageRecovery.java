@@ -38,10 +38,7 @@ record RatisStorageRecovery(NodeEnvironment environment, Options options, Transp
                 && snapshots.newest() == null
                 && Files.notExists(options.directory().resolve(RatisServer.LOG_FOLDER));
         recoverState(snapshots, isNew || isAboutToJoin, identity.cluster());
-        if (isNew && options.restore().isPresent()) {
-            ClientServingComponents.restoreInput(environment, options, transport, machines)
-                    .restoreWith(file -> RatisBackupRestorer.restore(file, snapshots, machines));
-        }
+        restoreIfRequested(snapshots, isNew);
         if (isNew && options.join().isEmpty()) {
             identity.setCluster(UUID.randomUUID(), JoinMode.CREATED);
         }
@@ -51,7 +48,15 @@ record RatisStorageRecovery(NodeEnvironment environment, Options options, Transp
     SnapshotStore recoverReplica(ReplicaIdentityFile identity, boolean isNew) throws IOException {
         SnapshotStore snapshots = openSnapshots(isNew);
         recoverState(snapshots, isNew, identity.cluster());
+        restoreIfRequested(snapshots, isNew);
         return snapshots;
+    }
+
+    private void restoreIfRequested(SnapshotStore snapshots, boolean isNew) throws IOException {
+        if (isNew && options.restore().isPresent()) {
+            ClientServingComponents.restoreInput(environment, options, transport, machines)
+                    .restoreWith(file -> RatisBackupRestorer.restore(file, snapshots, machines));
+        }
     }
 
     private SnapshotStore openSnapshots(boolean isNew) throws IOException {

@@ -19,6 +19,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +66,10 @@ class RatisGroupsTest {
     }
 
     private void start(String id, boolean joins) {
+        start(id, joins, options -> {});
+    }
+
+    private void start(String id, boolean joins, Consumer<Options.Builder> more) {
         Options.Builder options = RatisTestNodes.options(folder.resolve(id))
                 .id(id)
                 .address("127.0.0.1:" + ports.computeIfAbsent(id, unused -> FreeRatisPorts.next()))
@@ -72,6 +78,7 @@ class RatisGroupsTest {
                 .maxCommandBytes(1 << 20)
                 .kind("disk", FileBackedCounter::new)
                 .kind("large", RatisGroupsTest::machineWithLargeReply);
+        more.accept(options);
         if (joins) {
             options.join(node("a").address());
         }
@@ -278,6 +285,40 @@ class RatisGroupsTest {
         restart("c");
         await(node("b").groups().create("orders", "default", List.of("a")));
         eventually("the mark", () -> Files.readAllLines(file).contains("groups"));
+    }
+
+    @Test
+    void archivedGroupsAreRestoredAndRegainTheirReplicas() throws Exception {
+        Path backups = folder.resolve("backups");
+        start("a", false, options -> options.backupDirectory(backups));
+        start("b", true);
+        eventually("a vote", () -> RatisTestNodes.voters(node("b")) == 2);
+        await(node("a").groups().create("heap", "default", 2));
+        await(node("a").groups().create("disk", "disk", List.of("a")));
+        eventually("three backups", () -> {
+            try (Stream<Path> files = Files.walk(backups)) {
+                return files.filter(file -> file.toString().endsWith(".backup")).map(Path::getParent).distinct().count() == 3;
+            } catch (UncheckedIOException renamedMeanwhile) {
+                return false;
+            }
+        });
+        for (String group : List.of("heap", "disk")) {
+            assertEquals(1, ask("a", group, "add"));
+            assertEquals(1, ask("a", group, "count"));
+        }
+        stopAll();
+        delete(folder.resolve("a"));
+
+        start("a", false, options -> options.restore(backups));
+        for (String group : List.of("heap", "disk")) {
+            eventually(group, () -> !send("a", group, "count").isError());
+            assertEquals(2, ask("a", group, "add"));
+        }
+        start("c", true);
+        eventually("a second replica", () -> node("a").groups().list().stream()
+                .anyMatch(group -> group.name().equals("heap") && group.voters().equals(List.of("a", "c"))));
+        await(node("a").groups().place("heap", List.of("c")));
+        assertEquals(2, ask("c", "heap", "count"));
     }
 
     @Test

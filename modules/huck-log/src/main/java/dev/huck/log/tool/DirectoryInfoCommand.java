@@ -3,6 +3,8 @@ package dev.huck.log.tool;
 import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,11 +24,15 @@ final class DirectoryInfoCommand extends NodeDirectoryCommand {
     @Override
     int run(NodeDirectory directory, PrintWriter out) {
         DirectoryInfo info = directory.info();
+        Map<String, DirectoryInfo> groups = new TreeMap<>();
+        directory.groups().forEach(name -> groups.put(name, directory.group(name).info()));
         if (json) {
-            out.println(JsonFormatter.of(info));
+            out.println(groups.isEmpty() ? JsonFormatter.of(info) : JsonFormatter.of(info, "groups", groups));
         } else {
-            DirectoryInfoFormatter.lines(info).forEach(out::println);
+            DirectoryInfoFormatter.lines(info, groups).forEach(out::println);
         }
-        return info.damages().isEmpty() ? HuckLog.EXIT_OK : HuckLog.EXIT_DAMAGED;
+        boolean isIntact = info.damages().isEmpty()
+                && groups.values().stream().allMatch(group -> group.damages().isEmpty());
+        return isIntact ? HuckLog.EXIT_OK : HuckLog.EXIT_DAMAGED;
     }
 }

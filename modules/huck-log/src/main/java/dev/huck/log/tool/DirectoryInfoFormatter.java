@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Formats the output of {@code huck-log info} as lines with a label and a value. */
 final class DirectoryInfoFormatter {
@@ -14,7 +16,8 @@ final class DirectoryInfoFormatter {
 
     private DirectoryInfoFormatter() {}
 
-    static List<String> lines(DirectoryInfo info) {
+    /** @param groups the other groups, each of which gets one line */
+    static List<String> lines(DirectoryInfo info, Map<String, DirectoryInfo> groups) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
         boolean isArchive =
                 info.log().filter(log -> log.backend().equals("archive")).isPresent();
@@ -38,7 +41,24 @@ final class DirectoryInfoFormatter {
             text.configuration(info.configuration(), info.members());
         }
         info.damages().forEach(damage -> text.line("damaged", TerminalFormatter.of(damage)));
+        groups.forEach(text::group);
         return text.lines;
+    }
+
+    private void group(String name, DirectoryInfo info) {
+        List<String> facts = new ArrayList<>();
+        info.log()
+                .filter(log -> log.last() > 0)
+                .ifPresent(log -> facts.add("entries " + log.first() + " to " + log.last() + ", term " + log.term()));
+        info.snapshots().stream()
+                .mapToLong(DirectoryInfo.SnapshotFile::index)
+                .max()
+                .ifPresent(index -> facts.add("snapshot up to entry " + index));
+        if (!info.members().isEmpty()) {
+            facts.add("members " + info.members().stream().map(MemberInfo::id).sorted().collect(Collectors.joining(" ")));
+        }
+        line("group", name + ": " + (facts.isEmpty() ? "no data" : String.join(", ", facts)));
+        info.damages().forEach(damage -> line("damaged", "group " + name + ": " + TerminalFormatter.of(damage)));
     }
 
     private void line(String label, String value) {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "DIR is the directory that the node was started with (--dir). The node must be stopped.",
-            "info and verify also read a backup file, see RAFT SNAPSHOT READ.",
+            "info and verify also read a backup file, see RAFT SNAPSHOT READ, and a folder of RAFT GROUP BACKUP.",
             "info, verify, dump and commands also read a folder of backups (--backup-dir), even while nodes run.",
             "Exit codes: 0 no problems; 1 something is damaged; 2 invalid command line, DIR can't be used, or you did not confirm."
         })

@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class JsonFormatter {
     private JsonFormatter() {}
 
+    /** Formats a record with one more field. */
+    static String of(Record record, String name, Object value) {
+        String fields = of(record);
+        return fields.substring(0, fields.length() - 1) + "," + of(Map.of(name, value)).substring(1);
+    }
+
     static String of(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {

@@ -4,7 +4,9 @@ import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -15,13 +17,19 @@ abstract class NodeDirectoryCommand implements Callable<Integer> {
             description = "a stopped node's directory, or a folder of backups. For info and verify also a backup file")
     private Path path = Path.of("");
 
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "only this group (default: all groups for info, verify, repair and convert; else 'default')")
+    private @Nullable String group;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public final Integer call() {
         try (NodeDirectory directory = NodeDirectory.open(path)) {
-            return run(directory, spec.commandLine().getOut());
+            return run(group == null ? directory : directory.group(group), spec.commandLine().getOut());
         }
     }
 

@@ -50,7 +50,7 @@ final class GroupReports {
         if (!group.isReady()) {
             return GroupInfo.State.CREATING;
         }
-        return group.isSettled() ? GroupInfo.State.READY : GroupInfo.State.MOVING;
+        return group.isSettled() && group.placement().missing() == 0 ? GroupInfo.State.READY : GroupInfo.State.MOVING;
     }
 
     static GroupPlacement placement(GroupDirectory directory, NodeStatus home) {

@@ -3,6 +3,7 @@ package dev.huck.raft.core.group;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.group.connection.ReplicaEndpoint;
 import dev.huck.raft.core.group.placement.BackgroundStep;
@@ -42,6 +43,10 @@ final class LocalReplica {
     private @Nullable ReplicaEndpoint endpoint;
     private boolean hasLostLog;
     private boolean isServing;
+
+    /** The cluster id that the replica had when it last ran; 0 for none. */
+    private long clusterId;
+
     private boolean isStopping;
     private @Nullable String problem;
     private long failedAt;
@@ -81,9 +86,11 @@ final class LocalReplica {
             return;
         }
         if (record == null || replica == null || (opened != null && !matches(opened.identity(), record))) {
-            // A directory that does not know the number yet lags, and proves nothing.
-            if (number < current.nextId()) {
-                remove();
+            clusterId = opened == null ? clusterId : opened.replica().node().status().clusterId();
+            // A directory that does not know the number yet lags, and proves nothing. But after a forced configuration of
+            // the default group, the directory may never learn the number.
+            if (number < current.nextId() || (opened != null && isFromFormerCluster(opened.identity()))) {
+                remove(isSuperseded(record));
             }
         } else if (opened == null) {
             reconcileClosed(record, replica);
@@ -105,7 +112,10 @@ final class LocalReplica {
                 claim.start(directory.write(DirectoryCommands.lost(record, replica)));
             }
         } else if (!awaitsFounder && (problem == null || directory.now() - failedAt > REOPEN_NANOS)) {
-            open(new ReplicaIdentity(group, record.id(), record.kind(), number, isFounder), isNew ? record : null);
+            boolean foundsEmpty = isFounder && !record.isRestoring();
+            open(
+                    new ReplicaIdentity(group, record.id(), record.kind(), number, foundsEmpty, homeClusterId()),
+                    isNew ? record : null);
         }
     }
 
@@ -120,6 +130,21 @@ final class LocalReplica {
         shardAgent.reconcile(current, record, shard);
     }
 
+    private long homeClusterId() {
+        return directory.cluster().status().clusterId();
+    }
+
+    private boolean isFromFormerCluster(ReplicaIdentity identity) {
+        long home = homeClusterId();
+        return home != 0 && home != identity.homeClusterId();
+    }
+
+    /** Whether the group continues from another replica, on which an operator has forced a configuration. */
+    private boolean isSuperseded(@Nullable GroupRecord record) {
+        // A later group of the same name has a higher id than this replica's number.
+        return record != null && record.id() < number && clusterId != 0 && clusterId != record.clusterId();
+    }
+
     /** Ids are reused only if the default group has lost committed entries, which a low durability allows. */
     private static boolean matches(ReplicaIdentity identity, GroupRecord record) {
         return identity.groupId() == record.id() && identity.kind().equals(record.kind());
@@ -132,6 +157,13 @@ final class LocalReplica {
                 && (!supervisor.engine().joinsByClusterId()
                         || status.clusterId() == 0
                         || status.clusterId() == record.clusterId());
+        if (isClaimed && isForced(status, record)) {
+            if (claim.isIdle()) {
+                claim.start(directory.write(DirectoryCommands.forced(record, replica, status.clusterId())));
+            }
+            setServing(false);
+            return;
+        }
         Command report =
                 switch (replica.state()) {
                     case NEW ->
@@ -149,6 +181,13 @@ final class LocalReplica {
         if (isClaimed && leader != null) {
             leader.reconcile(record);
         }
+    }
+
+    /** Whether {@code huck-log force-config} has made this replica a cluster of its own, which the directory does not know. */
+    private static boolean isForced(NodeStatus status, GroupRecord record) {
+        return status.clusterId() != record.clusterId()
+                && status.role() == Role.LEADER
+                && status.members().size() == 1;
     }
 
     /** Accepts clients, or sends them to other replicas. */
@@ -267,7 +306,7 @@ final class LocalReplica {
         }
     }
 
-    private void remove() {
+    private void remove(boolean isSuperseded) {
         if (opened != null) {
             stop(false);
             return;
@@ -275,8 +314,16 @@ final class LocalReplica {
         isBusy = true;
         supervisor.onFolderThread(folders -> {
             try {
-                folders.delete(folder());
-                LOG.info("deleted this node's replica of the group '{}'", group);
+                String kept = folders.remove(folder(), isSuperseded);
+                if (kept == null) {
+                    LOG.info("deleted this node's replica of the group '{}'", group);
+                } else {
+                    LOG.warn(
+                            "the cluster no longer uses this node's replica of the group '{}'. As the replica is older than"
+                                    + " a forced configuration, its data is kept in {} until you delete that folder",
+                            group,
+                            kept);
+                }
                 return () -> supervisor.forget(this);
             } catch (IOException e) {
                 return () -> failNode(e);

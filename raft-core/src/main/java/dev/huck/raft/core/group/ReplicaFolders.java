@@ -8,6 +8,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.group.env.ReplicaEnvironment;
 import dev.huck.raft.core.group.env.SharedThreadPools;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.platform.archive.RestoredGroupFiles;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.storage.ReplicaFile;
@@ -16,6 +17,8 @@ import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.apply.PublishedGroupDirectory;
 import dev.huck.raft.core.server.connection.GroupContext;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +30,13 @@ final class ReplicaFolders {
     private final GroupNode node;
     private final SharedThreadPools pools;
     private final Groups groups;
+    private final RestoredGroupFiles backups;
 
     ReplicaFolders(GroupNode node, SharedThreadPools pools, Groups groups) {
         this.node = node;
         this.pools = pools;
         this.groups = groups;
+        this.backups = new RestoredGroupFiles(node.options().directory());
     }
 
     /**
@@ -46,6 +51,9 @@ final class ReplicaFolders {
             throws IOException {
         if (expected != null) {
             requireKind(expected);
+            if (unclaimedIn != null && unclaimedIn.isRestoring()) {
+                requireBackup(unclaimedIn, expected.number());
+            }
         }
         NodeEnvironment folder = node.environment().openReplicaFolder(name);
         NodeEnvironment toClose = folder;
@@ -58,6 +66,13 @@ final class ReplicaFolders {
                 identity = expected;
                 ReplicaFile.write(folder.disk(), identity);
             }
+            Options options = options(identity);
+            Path backup = backups.fileOf(identity.number());
+            if (Files.exists(backup)) {
+                // The replica's file does not name it as the founder, so it can't found the group without the backup.
+                identity = identity.asFounder();
+                options = options.toBuilder().restore(backup).build();
+            }
             ReplicaEnvironment environment = new ReplicaEnvironment(
                     node.environment(),
                     folder,
@@ -68,7 +83,7 @@ final class ReplicaFolders {
             RunningReplica replica = node.engine()
                     .open(new ReplicaSetup(
                             environment,
-                            options(identity),
+                            options,
                             requireKind(identity),
                             node.resources(),
                             new ReplicaContext(identity.group()),
@@ -82,6 +97,15 @@ final class ReplicaFolders {
             if (toClose != null) {
                 toClose.close();
             }
+        }
+    }
+
+    private void requireBackup(GroupRecord group, long number) {
+        if (group.replicas().get(0).number() == number && Files.notExists(backups.fileOf(number))) {
+            throw new HuckException.StartFailed(
+                    "ERR the group's backup " + backups.fileOf(number)
+                            + " has vanished: restore the cluster again, in an empty directory",
+                    null);
         }
     }
 
@@ -103,14 +127,36 @@ final class ReplicaFolders {
                 directory.get().isInUse() ? directory.settings() : LocalClusterSettings.of(node.options()));
     }
 
-    /** Deletes a folder that is not open. */
-    void delete(String name) throws IOException {
+    /**
+     * Deletes a folder that is not open. A folder from before a forced configuration may have the only copy of some writes, and
+     * is renamed instead.
+     *
+     * @param isSuperseded whether another replica of the group was forced to continue without this one
+     * @return the folder's new path; null if the folder was deleted
+     */
+    @Nullable
+    String remove(String name, boolean isSuperseded) throws IOException {
+        boolean isKept = isSuperseded;
         try (NodeEnvironment folder = node.environment().openReplicaFolder(name)) {
-            ReplicaFile.delete(folder.disk());
+            ReplicaIdentity identity = ReplicaFile.read(folder.disk());
+            isKept |= identity != null
+                    && identity.homeClusterId() != node.home().node().status().clusterId();
+            if (!isKept) {
+                ReplicaFile.delete(folder.disk());
+            }
         } catch (HuckException.StartFailed unrecognized) {
             // An interrupted deletion has left a folder that no start would open either.
         }
+        if (isKept) {
+            return node.environment().setReplicaFolderAside(name);
+        }
         node.environment().deleteReplicaFolder(name);
+        return null;
+    }
+
+    /** Deletes the backups of a restore, once no group needs them. */
+    void deleteRestoredBackups() throws IOException {
+        backups.delete();
     }
 
     /** Gives a replica the users and the groups of its node. */

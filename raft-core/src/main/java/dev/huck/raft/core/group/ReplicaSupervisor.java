@@ -9,6 +9,8 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ReplicaRecord;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,7 @@ final class ReplicaSupervisor {
     private volatile boolean isDirectoryCurrent;
 
     private boolean isMarked;
+    private boolean isRestoreComplete;
     private boolean isStopping;
     private boolean isGraceful = true;
     private long stoppingSince;
@@ -192,6 +195,10 @@ final class ReplicaSupervisor {
             }
             return;
         }
+        if (!isRestoreComplete && current.groups().values().stream().noneMatch(GroupRecord::isRestoring)) {
+            isRestoreComplete = true;
+            folderThread.execute(this::deleteRestoredBackups);
+        }
         String self = node.home().node().status().id();
         Map<String, String> found = new TreeMap<>();
         Set<String> local = new HashSet<>();
@@ -213,6 +220,15 @@ final class ReplicaSupervisor {
         }
         shardSetup.reconcile(current, self);
  controller.reconcile();
+    }
+
+    /** Runs before any later replica is opened, which the files of an abandoned restore would otherwise found. */
+    private void deleteRestoredBackups() {
+        try {
+            folders.deleteRestoredBackups();
+        } catch (IOException e) {
+            failNode(new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e));
+        }
     }
 
     /** A folder that was claimed is never created again, because its replica has forgotten its votes. */

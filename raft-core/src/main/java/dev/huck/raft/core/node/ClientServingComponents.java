@@ -3,6 +3,7 @@ package dev.huck.raft.core.node;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -20,9 +21,11 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.node.backup.Backups;
 import dev.huck.raft.core.node.backup.ScheduledBackups;
 import dev.huck.raft.core.offline.RestoreInput;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -40,7 +43,6 @@ import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +67,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     // node.
     private @Nullable ServerWiring wiring;
 
-    private @Nullable ScheduledBackups backups;
+    private @Nullable Backups backups;
     private Consumer<StateMachineRunner> boot = StateMachineRunner::boot;
 
     /**
@@ -170,7 +172,10 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     public static RestoreInput restoreInput(
             NodeEnvironment environment, Options options, Transport transport, MachineSource machines) {
         return new RestoreInput(
-                options, machines, machine -> describeNodeCommands(environment, options, transport, machine));
+                options,
+                AbstractNode.advertisedAddress(options, transport),
+                machines,
+                machine -> describeNodeCommands(environment, options, transport, machine));
     }
 
     /** Scripts can ask which commands exist, so a replay needs the node's command table. It runs none of them. */
@@ -244,13 +249,27 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters, group);
         commands.check(opened.context().machine());
         wiring = opened;
-        Path backupDirectory = host.options().backupDirectory().orElse(null);
-        if (backupDirectory != null) {
-            backups = new ScheduledBackups(backupDirectory, host, cluster, snapshots);
+        backups = openBackups(cluster, opened.runner());
+        if (backups != null) {
             opened.runner().onCommitted(backups::onCommitted);
         }
         boot.accept(opened.runner());
         return opened.runner();
+    }
+
+    /** Returns null if the node has no folder for backups. */
+    private @Nullable Backups openBackups(ClusterAdmin cluster, StateMachineRunner runner) {
+        ReplicaIdentity replica = host.environment().replica();
+        if (replica == null) {
+            return host.options()
+                    .backupDirectory()
+                    .map(root -> new ScheduledBackups(root, host, cluster, snapshots, runner.directory()::get))
+                    .orElse(null);
+        }
+        return group.groups().replica(Groups.DEFAULT).orElse(null) instanceof AbstractNode node
+                        && node.clients().backups instanceof ScheduledBackups shared
+                ? shared.forReplica(replica, cluster, snapshots)
+                : null;
     }
 
     /**

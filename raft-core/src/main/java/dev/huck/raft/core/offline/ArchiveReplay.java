@@ -41,11 +41,23 @@ final class ArchiveReplay {
     private long lastStamp;
     private boolean isPointFound;
     private long unflushedBytes;
+    private boolean mayEndEarlier;
 
     /** Creates a replay up to a point, or up to the archive's end if the point is null. */
     ArchiveReplay(ArchiveFolder archive, @Nullable RestorePoint point) {
         this.archive = archive;
         this.point = point;
+    }
+
+    /** Accepts an archive that ends before the point, as that of an idle group does. */
+    ArchiveReplay allowEarlierEnd() {
+        mayEndEarlier = true;
+        return this;
+    }
+
+    /** Whether {@link #run} has found a command at or after the point. */
+    boolean isPointFound() {
+        return isPointFound;
     }
 
     /**
@@ -96,6 +108,12 @@ final class ArchiveReplay {
         throw outOfRange("is not after the oldest backup");
     }
 
+    /** Whether an archive has a full backup from a time or later. */
+    static boolean hasBackupFrom(ArchiveFolder archive, RestorePoint.Time time) throws IOException {
+        ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
+        return newest != null && stampOf(newest) >= nanos(time);
+    }
+
     private static long stampOf(ArchiveFolder.Backup backup) throws IOException {
         try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
             return BackupFile.readHeader(file, backup.file().toString()).stamp();
@@ -138,7 +156,7 @@ final class ArchiveReplay {
             throw new IOException(run.describeBreak() + ". Add the files of another node, or restore the data up to "
                     + LoggedEntryDecoder.time(lastStamp) + " with --restore-before " + run.next());
         }
-        if (!isPointFound && point != null) {
+        if (!isPointFound && point != null && !mayEndEarlier) {
             throw outOfRange("is after the archive's end");
         }
         for (DirectoryDamage damage : run.damages()) {

@@ -3,6 +3,7 @@ package dev.huck.raft.core.offline;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -32,6 +33,15 @@ public record BackupSource(Path path) {
             throw refused(Files.exists(path) ? "it is not a file" : "there is no such file");
         }
         return ReadOnlyDisk.openFile(path);
+    }
+
+    /** Returns the groups that the backup lists; none if the file is damaged, which {@link #check} reports. */
+    GroupDirectory groups() throws IOException {
+        try (Disk.File file = open()) {
+            return BackupFile.readGroups(file, path.toString());
+        } catch (CorruptSnapshotException e) {
+            return GroupDirectory.EMPTY;
+        }
     }
 
     /** Verifies the checksums of the whole backup file. */

@@ -70,7 +70,7 @@ final class ForceNewCluster implements DirectoryChange {
     static ForceNewCluster plan(
             OfflineNodeDirectory node, DataDirectoryScan found, @Nullable OperatorDroppedCommands dropped) {
         NodeRecord known = found.record();
-        NodeRecord record = known == null ? replacementIdentity(found.configuration()) : known;
+        NodeRecord record = known == null ? replacementIdentity(found.configuration(), node.nodeIdOfOtherGroups()) : known;
         if (!record.founded()) {
             throw noClusterData();
         }
@@ -88,11 +88,14 @@ final class ForceNewCluster implements DirectoryChange {
 
     /**
      * Creates an identity for a node whose file {@code node} is lost. Its votes only mattered in the old cluster. If it
-     * was the only member, its data tells its identity. Otherwise it gets a new name, and its next start corrects the
-     * address.
+     * was the only member, or the node's other groups know its id, its data tells its identity. Otherwise it gets a new
+     * name, and its next start corrects the address.
      */
-    private static NodeRecord replacementIdentity(Configuration configuration) {
-        List<Member> members = configuration.members();
+    private static NodeRecord replacementIdentity(Configuration configuration, @Nullable String nodeId) {
+        List<Member> named = configuration.members().stream()
+                .filter(member -> member.nodeId().equals(nodeId))
+                .toList();
+        List<Member> members = named.isEmpty() ? configuration.members() : named;
         boolean alone = members.size() == 1;
         long store = alone ? members.get(0).storeId() : new SecureRandom().nextLong();
         return new NodeRecord(
@@ -186,7 +189,10 @@ final class ForceNewCluster implements DirectoryChange {
             losses.add("This node was not a voter in its cluster, so it may be lagging: check the other remaining"
                     + " directories first.");
         }
-        if (!others().isEmpty()) {
+        if (!others().isEmpty() && node.isReplica()) {
+            losses.add("The group's other replicas are removed for good: " + names(others())
+                    + ". If such a node returns, it renames its folder of this group, and keeps it until you delete it.");
+        } else if (!others().isEmpty()) {
             losses.add("The other members are removed for good: " + names(others())
                     + ". Never start one of them with its old directory again: a majority of them would continue as"
                     + " the old cluster, with other data under the same addresses.");
@@ -221,11 +227,16 @@ final class ForceNewCluster implements DirectoryChange {
     @Override
     public List<String> carryOut() {
         String kept = oldLogName();
+        boolean hasGroups = node.hasGroups();
+        List<String> nextSteps = nextSteps();
         return node.change(environment -> {
             if (isIdentityLost) {
                 NodeFile.setAside(environment.disk());
             }
             try (NodeFile file = NodeFile.open(environment.disk())) {
+                if (hasGroups) {
+                    file.markGroups(); // A new file would have the format of a cluster without groups.
+                }
                 file.write(singleNodeRecord(environment.random().nextLong()));
                 if (found.isLogIntact() && dropped == null) {
                     // An existing salvaged tail does not belong to the intact log that was checked.
@@ -240,11 +251,22 @@ final class ForceNewCluster implements DirectoryChange {
                 // If the log was missing, opening it has recorded a data loss, which is cleared here.
                 file.write(Objects.requireNonNull(file.record()).withLoss(DataLossCause.NONE));
             }
-            return List.of(
-                    "Start this node without --join. It serves the data that it has.",
-                    "Then start every other node with an empty directory and --join " + record.address()
-                            + ": they get all data, and vote once they have caught up.");
+            return nextSteps;
         });
+    }
+
+    private List<String> nextSteps() {
+        if (node.isReplica()) {
+            return List.of("Start this node as usual. The group serves the data that it has here, and gets new replicas.");
+        }
+        String start = "Start this node without --join. It serves the data that it has.";
+        String join = "--join " + record.address() + ": they get all data, and vote once they have caught up.";
+        return List.of(
+                start,
+                node.hasGroups()
+                        ? "On every other node, move everything except the folder groups out of the directory: that folder"
+                                + " may have the only copy of a group. Then start those nodes with their old ids and " + join
+                        : "Then start every other node with an empty directory and " + join);
     }
 
     /**

@@ -11,19 +11,27 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
+import dev.huck.raft.core.platform.archive.BackupSet;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.DirectoryLock;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.platform.storage.ReplicaFile;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the offline tools inspect and change the directory of a stopped node. */
@@ -52,9 +60,12 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             }
             Path real = directory.toRealPath();
             if (!isNodeDirectory(real)) {
+                if (new BackupSet(real).exists()) {
+                    return BackupFolders.open(new BackupSet(real));
+                }
                 Optional<ArchiveFolder> archive = Files.isDirectory(real) ? ArchiveFolder.find(real) : Optional.empty();
                 if (archive.isPresent()) {
-                    return new OfflineArchiveInspector(archive.get());
+                    return BackupFolders.open(archive.get());
                 }
                 Path above = real.getParent();
                 boolean within = above != null && isNodeDirectory(above);
@@ -63,7 +74,14 @@ public final class OfflineNodeDirectory implements NodeDirectory {
                                 + (within ? "; it is part of " + above : ""),
                         null);
             }
-            return new OfflineNodeDirectory(real, DirectoryLock.forReading(real));
+            SortedMap<String, Supplier<NodeDirectory>> groups = new TreeMap<>();
+            for (Path replica : replicasIn(real)) {
+                groups.put(
+                        String.valueOf(replica.getFileName()),
+                        () -> new OfflineNodeDirectory(replica, DirectoryLock.forReading(replica)));
+            }
+            NodeDirectory home = new OfflineNodeDirectory(real, DirectoryLock.forReading(real));
+            return groups.isEmpty() ? home : new GroupedDirectory(home, groups, List::of);
         } catch (IOException e) {
             throw new HuckException.StartFailed("ERR " + IoErrors.describe(e), e);
         }
@@ -76,6 +94,62 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     private static boolean isNodeDirectory(Path directory) throws IOException {
         return Files.exists(directory.resolve("node"))
                 || ProductionEnvironment.logStoreIn(LogFolder.in(directory)) != null;
+    }
+
+    /** Returns the folders of a node's replicas that have any data. */
+    private static List<Path> replicasIn(Path directory) throws IOException {
+        Path parent = directory.resolve(ReplicaIdentity.PARENT_FOLDER);
+        List<Path> replicas = new ArrayList<>();
+        if (Files.isDirectory(parent)) {
+            try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
+                for (Path folder : folders) {
+                    if (String.valueOf(folder.getFileName()).matches("[\\w-]+\\.\\d+")
+                            && Files.isDirectory(folder)
+                            && isNodeDirectory(folder)) {
+                        replicas.add(folder.toRealPath());
+                    }
+                }
+            }
+        }
+        return replicas;
+    }
+
+    /** Whether this is the directory of a node whose cluster has had other groups. */
+    boolean hasGroups() {
+        try {
+            NodeFile.NodeRecordCopies copies = NodeFile.readCopies(disk);
+            return (copies != null && copies.hasGroups())
+                    || Files.isDirectory(directory.resolve(ReplicaIdentity.PARENT_FOLDER));
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Whether this is the folder of a replica within a node's directory, and that node still uses it. */
+    boolean isReplica() {
+        try {
+            ReplicaIdentity identity = ReplicaFile.read(disk);
+            return identity != null && directory.endsWith(Path.of(ReplicaIdentity.PARENT_FOLDER, identity.folder()));
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Returns the node's id according to its other groups, for a group whose file {@code node} is lost; null if none tells. */
+    @Nullable
+    String nodeIdOfOtherGroups() {
+        try {
+            for (Path other : isReplica() ? List.of(directory.resolve("../..").normalize()) : replicasIn(directory)) {
+                NodeFile.NodeRecordCopies copies = NodeFile.readCopies(new ReadOnlyDisk(other));
+                NodeRecord record = copies == null ? null : copies.newest();
+                if (record != null) {
+                    return record.nodeId();
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
     }
 
     /** Takes the read lock again if a change has released it, because the node may have been started since. */

@@ -73,7 +73,7 @@ class BackupRestorerTest {
         Options options = Options.builder().restore(backup).build();
         MachineSource machines = MachineSource.inHeap(SingleNumberMachine::new);
         BackupRestorer.restoreIfRequested(
-                world, "host:1", new RestoreInput(options, machines, machine -> command -> null));
+                world, "host:1", new RestoreInput(options, "host:1", machines, machine -> command -> null));
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,10 @@ public final class PlacementPlanner {
      * @param available the ids of the nodes that respond
      */
     static @Nullable Command next(GroupDirectory directory, List<String> available) {
+        Command added = addMissingReplica(directory, available);
+        if (added != null) {
+            return added;
+        }
         if (!directory.isRebalancing() && directory.drained().isEmpty()) {
             return moveLeader(directory, available);
         }
@@ -57,6 +62,23 @@ public final class PlacementPlanner {
             moves++;
         }
         return moves;
+    }
+
+    /** Gives a restored or recovered group one more replica, on the node with the fewest. */
+    private static @Nullable Command addMissingReplica(GroupDirectory directory, List<String> available) {
+        for (GroupRecord group : directory.groups().values()) {
+            if (group.placement().missing() == 0 || !group.isSettled()) {
+                continue;
+            }
+            List<String> free = without(without(available, directory.drained()), group.nodes());
+            if (!free.isEmpty()) {
+                Map<String, Integer> counts = directory.replicaCounts();
+                List<String> nodes = new ArrayList<>(group.nodes());
+                nodes.add(Collections.min(free, Comparator.comparing(node -> counts.getOrDefault(node, 0))));
+                return DirectoryCommands.move(group, nodes);
+            }
+        }
+        return null;
     }
 
     private static List<String> missingNodes(GroupRecord group) {

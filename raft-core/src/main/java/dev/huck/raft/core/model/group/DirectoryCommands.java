@@ -54,6 +54,11 @@ public final class DirectoryCommands {
         return about("claim", group, replica.number(), storeId, clusterId);
     }
 
+    /** Records that an operator has made a replica the only member of its group, which gave the group a new cluster id. */
+    public static Command forced(GroupRecord group, ReplicaRecord replica, long clusterId) {
+        return about("forced", group, replica.number(), group.clusterId(), clusterId);
+    }
+
     public static Command lost(GroupRecord group, ReplicaRecord replica) {
         return about("lost", group, replica.number());
     }

@@ -170,8 +170,9 @@ public final class DirectoryUpdater {
         if (!group.isReady()) {
             throw new CommandException("BUSY the group '" + group.name() + "' is still being created; try again");
         }
-        GroupRecord placed = group.with(
-                new GroupRecord.Placement(nodes, isPinned, group.placement().version() + 1));
+        GroupRecord.Placement before = group.placement();
+        int missing = isPinned ? 0 : Math.max(0, before.missing() + before.nodes().size() - nodes.size());
+        GroupRecord placed = group.with(new GroupRecord.Placement(nodes, isPinned, before.version() + 1, missing));
         return nodes.contains(group.leader().preferred()) ? placed : prefer(placed, nodes.get(nodes.size() - 1));
     }
 
@@ -184,6 +185,10 @@ public final class DirectoryUpdater {
         ReplicaRecord.State state = replica.state();
         return switch (command.string(1)) {
             case "claim" -> claim(group, replica, command.integer(ARGUMENT + 1), command.integer(ARGUMENT + 2));
+            case "forced" ->
+                command.integer(ARGUMENT + 1) == group.clusterId()
+                        ? forced(group, replica, command.integer(ARGUMENT + 2))
+                        : group;
             case "lost" ->
                 state == ReplicaRecord.State.CLAIMED || state == ReplicaRecord.State.VOTER
                         ? group.with(replica.with(ReplicaRecord.State.LOST))
@@ -202,6 +207,18 @@ public final class DirectoryUpdater {
                         : group;
             default -> throw new CommandException("ERR the log has a change of groups unknown to this version of Huck");
         };
+    }
+
+    /** Forgets the other replicas at once, so that none of them can report a forced configuration too. */
+    private static GroupRecord forced(GroupRecord group, ReplicaRecord survivor, long clusterId) {
+        GroupRecord.Placement before = group.placement();
+        return group.refounded(
+                clusterId,
+                true,
+                before.isPinned()
+                        ? new GroupRecord.Placement(before.nodes(), true, before.version() + 1)
+                        : before.startingOn(survivor.node()),
+                List.of(survivor.with(ReplicaRecord.State.VOTER)));
     }
 
     private static GroupRecord claim(GroupRecord group, ReplicaRecord replica, long storeId, long clusterId) {

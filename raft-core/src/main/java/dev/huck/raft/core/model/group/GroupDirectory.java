@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -92,6 +93,20 @@ public record GroupDirectory(
         return groups.values().stream()
                 .filter(group -> group.replicaOn(node) != null)
                 .toList();
+    }
+
+    /**
+     * Returns the directory for a cluster that is restored on one node, which founds every group again.
+     *
+     * @param empty the names of the groups that are founded without a backup; they don't affect the replicas' numbers
+     */
+    public GroupDirectory restoredOn(String node, Set<String> empty) {
+        GroupDirectory restored = withOperations(new TreeSet<>(), false);
+        for (GroupRecord group : groups.values()) {
+            restored = restored.with(
+                    group.refounded(0, !empty.contains(group.name()), group.placement().startingOn(node), List.of()));
+        }
+        return restored;
     }
 
     /** Adds or replaces a group, and gives it a new replica on each node of its placement that has none. */

@@ -73,6 +73,7 @@ public final class GroupDirectoryCodec {
         writeNames(group.nodes(), out);
         out.writeBoolean(group.placement().isPinned());
         out.writeLong(group.placement().version());
+        out.writeInt(group.placement().missing());
         out.writeUTF(group.leader().node());
         out.writeLong(group.leader().term());
         out.writeUTF(group.leader().preferred());
@@ -107,7 +108,7 @@ public final class GroupDirectoryCodec {
                     in.readUTF(),
                     in.readLong(),
                     in.readBoolean(),
-                    new GroupRecord.Placement(readNames(in), in.readBoolean(), in.readLong()),
+                    new GroupRecord.Placement(readNames(in), in.readBoolean(), in.readLong(), in.readInt()),
                     new GroupRecord.Leadership(in.readUTF(), in.readLong(), in.readUTF()),
                     readReplicas(in));
             groups.put(group.name(), group);

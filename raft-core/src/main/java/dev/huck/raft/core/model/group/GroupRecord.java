@@ -34,10 +34,21 @@ public record GroupRecord(
      * @param nodes the ids of the nodes
      * @param isPinned whether an operator has chosen the nodes, so that rebalancing leaves them alone
      * @param version rises with each change of the nodes; a decision that is based on an older version is ignored
+     * @param missing how many more nodes the group gets as they become available; 0 except after a restore or a forced
+     *     configuration
      */
-    public record Placement(List<String> nodes, boolean isPinned, long version) {
+    public record Placement(List<String> nodes, boolean isPinned, long version, int missing) {
         public Placement {
             nodes = List.copyOf(nodes);
+        }
+
+        public Placement(List<String> nodes, boolean isPinned, long version) {
+            this(nodes, isPinned, version, 0);
+        }
+
+        /** Returns the placement of a group that starts on one node, and then regains its number of replicas. */
+        Placement startingOn(String node) {
+            return new Placement(List.of(node), false, version + 1, missing + nodes.size() - 1);
         }
     }
 
@@ -72,6 +83,11 @@ public record GroupRecord(
     /** Whether the replica has to found the group. */
     public boolean isFounder(ReplicaRecord replica) {
         return clusterId == 0 && replicas.get(0).number() == replica.number();
+    }
+
+    /** Whether the group has yet to be founded from its backup. Such a group must never be founded without data. */
+    public boolean isRestoring() {
+        return isReady && clusterId == 0;
     }
 
     /** Returns the ids of the nodes whose replicas vote and are not leaving. */
@@ -119,5 +135,11 @@ public record GroupRecord(
         return withReplicas(replicas.stream()
                 .map(each -> each.number() == changed.number() ? changed : each)
                 .toList());
+    }
+
+    /** Returns this group as a new Raft cluster, whose leader is not known yet. */
+    GroupRecord refounded(long newClusterId, boolean hasData, Placement newPlacement, List<ReplicaRecord> kept) {
+        Leadership unknown = new Leadership("", 0, newPlacement.nodes().get(0));
+        return new GroupRecord(id, name, kind, newClusterId, hasData, newPlacement, unknown, kept);
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The committed entries that have yet to be archived. Adding never waits: beyond the limit, the oldest entries are
@@ -14,13 +15,24 @@ final class ArchiveQueue {
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
     private final long maxBytes;
+    private final AtomicLong totalBytes;
     private final Deque<LogEntry> entries = new ArrayDeque<>();
     private long bytes;
     private long lastIndex;
     private long oldestAddedAt;
 
     ArchiveQueue(long maxBytes) {
+        this(maxBytes, new AtomicLong());
+    }
+
+    private ArchiveQueue(long maxBytes, AtomicLong totalBytes) {
         this.maxBytes = maxBytes;
+        this.totalBytes = totalBytes;
+    }
+
+    /** Returns an empty queue for another group, which shares the limit with this queue. */
+    ArchiveQueue newSibling() {
+        return new ArchiveQueue(maxBytes, totalBytes);
     }
 
     /** Adds entries, except those that are repeated for a rebuild of the state machine. */
@@ -28,6 +40,7 @@ final class ArchiveQueue {
         if (entries.isEmpty()) {
             oldestAddedAt = System.nanoTime();
         }
+        long before = bytes;
         for (LogEntry entry : committed) {
             if (entry.index() > lastIndex) {
                 lastIndex = entry.index();
@@ -35,8 +48,11 @@ final class ArchiveQueue {
                 bytes += size(entry);
             }
         }
-        while (bytes > maxBytes && entries.size() > 1) {
-            bytes -= size(entries.remove());
+        totalBytes.addAndGet(bytes - before);
+        while (totalBytes.get() > maxBytes && entries.size() > 1) {
+            long dropped = size(entries.remove());
+            bytes -= dropped;
+            totalBytes.addAndGet(-dropped);
         }
     }
 
@@ -45,8 +61,8 @@ final class ArchiveQueue {
     }
 
     /** Whether the entries should be written before the usual delay has passed. */
-    synchronized boolean isFilling() {
-        return bytes > maxBytes / 8;
+    boolean isFilling() {
+        return totalBytes.get() > maxBytes / 8;
     }
 
     /** Returns for how long the oldest entry has waited; 0 if there is none. */
@@ -57,6 +73,7 @@ final class ArchiveQueue {
     synchronized List<LogEntry> drain() {
         List<LogEntry> all = new ArrayList<>(entries);
         entries.clear();
+        totalBytes.addAndGet(-bytes);
         bytes = 0;
         return all;
     }

@@ -1,12 +1,16 @@
 package dev.huck.raft.core.node.backup;
 
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.offline.ReadOnlyDisk;
+import dev.huck.raft.core.platform.archive.ArchiveFiles;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
+import dev.huck.raft.core.platform.archive.GroupArchive;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,6 +25,9 @@ import java.util.stream.Stream;
 /** Deletes the files that are not needed to restore any moment since a given time. */
 final class BackupRetention {
     private static final Pattern TEMPORARY = Pattern.compile("backup-[0-9a-f]{16}\\.tmp");
+
+    /** The empty file that marks a group's archive as having no writer. */
+    private static final String ENDED = "ended";
 
     /** No node writes to a file that is unchanged for this long, even if the clocks differ by hours. */
     private static final Duration ABANDONED_AFTER = LogArchiver.MAX_SEGMENT_AGE.multipliedBy(24);
@@ -65,6 +72,31 @@ final class BackupRetention {
                 if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches() && isOlder(file, abandoned)) {
                     Files.deleteIfExists(file);
                 }
+            }
+        }
+    }
+
+    /**
+     * Deletes the archives that have had no writer for the retention period: those of dropped groups, of groups that have moved
+     * to nodes with other folders, and from before a forced configuration. The period begins when a node first notices that.
+     *
+     * @param home the default group's folder
+     */
+    static void applyToFormerGroups(Path home, GroupDirectory directory, Instant now, Duration retention)
+            throws IOException {
+        for (GroupArchive archive : GroupArchive.all(home)) {
+            Path ended = archive.path().resolve(ENDED);
+            try {
+                if (archive.isCurrent(directory)) {
+                    Files.deleteIfExists(ended);
+                } else if (Files.notExists(ended)) {
+                    ArchiveFiles.create(ended).close();
+                } else if (Files.getLastModifiedTime(ended).toInstant().isBefore(now.minus(retention))) {
+                    ArchiveFiles.deleteFolder(archive.path());
+                    Files.deleteIfExists(archive.root());
+                }
+            } catch (NoSuchFileException | DirectoryNotEmptyException e) {
+                // Another node is at work in the same folder, or the group has a later archive.
             }
         }
     }

@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class BackupWriter {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final int CHUNK_BYTES = 1 << 20;
-    private static final long POLL_MILLIS = 100;
+    private static final long POLL_MILLIS = 10;
+
+    /** A snapshot that takes longer is left for a later call, so that a stalled group does not hold up the others. */
+    private static final long SNAPSHOT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Followers wait longer by this part of the interval, so that a shared folder usually gets one backup. */
     private static final int FOLLOWER_DELAY_DIVISOR = 4;
@@ -50,6 +53,7 @@ final class BackupWriter {
     private final BooleanSupplier isStopped;
 
     private long checkedDiscontinuities;
+    private @Nullable CompletableFuture<Long> pendingSnapshot;
     private volatile @Nullable Instant newestTime;
 
     BackupWriter(
@@ -72,8 +76,25 @@ final class BackupWriter {
         return Optional.ofNullable(newestTime).map(time -> Duration.between(time, Instant.now()));
     }
 
+    /** Whether a backup may be due, judging by what was last seen in the folder. */
+    boolean mayBeDue(long discontinuities) {
+        return pendingSnapshot != null || discontinuities != checkedDiscontinuities || isTooOld(admin.status());
+    }
+
+    private boolean isTooOld(NodeStatus status) {
+        Duration interval = options.backupInterval();
+        Duration maxAge =
+                status.role() == Role.LEADER ? interval : interval.plus(interval.dividedBy(FOLLOWER_DELAY_DIVISOR));
+        return age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true);
+    }
+
     /** Writes a backup if one is due; {@code discontinuities} is that of the {@link LogArchiver}. */
     void writeIfDue(long discontinuities) throws IOException {
+        CompletableFuture<Long> requested = pendingSnapshot;
+        if (requested != null && !requested.isDone()) {
+            return;
+        }
+        pendingSnapshot = null;
         ArchiveFolder archive = ArchiveFolder.list(ArchiveFolder.of(root, cluster));
         ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
         newestTime =
@@ -83,20 +104,17 @@ final class BackupWriter {
         if (status.leader().isEmpty() || status.appliedIndex() < Math.max(1, newest == null ? 0 : newest.index())) {
             return;
         }
-        Duration interval = options.backupInterval();
-        Duration maxAge =
-                status.role() == Role.LEADER ? interval : interval.plus(interval.dividedBy(FOLLOWER_DELAY_DIVISOR));
         long mustCover = 0;
         if (newest != null && discontinuities != checkedDiscontinuities) {
             mustCover = endOfLastGap(archive, newest.index());
         }
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
-            writeOrFreeSpace(archive, status.storeId(), mustCover);
-        } else if (age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true)) {
-            writeOrFreeSpace(archive, status.storeId(), 0);
+            writeOrFreeSpace(archive, status.storeId(), mustCover, requested);
+        } else if (isTooOld(status)) {
+            writeOrFreeSpace(archive, status.storeId(), 0, requested);
         }
-        if (canCover) {
+        if (canCover && pendingSnapshot == null) {
             checkedDiscontinuities = discontinuities;
         }
     }
@@ -112,9 +130,12 @@ final class BackupWriter {
         return run.isBroken() ? run.next() : missing;
     }
 
-    private void writeOrFreeSpace(ArchiveFolder archive, long writer, long mustCover) throws IOException {
+    /** @param requested the completed snapshot that the previous call has left; null for none */
+    private void writeOrFreeSpace(
+            ArchiveFolder archive, long writer, long mustCover, @Nullable CompletableFuture<Long> requested)
+            throws IOException {
         try {
-            write(writer, mustCover);
+            write(writer, mustCover, requested);
         } catch (IOException e) {
             try {
                 BackupRetention.applyAfterFailure(archive, Instant.now(), options.backupRetention());
@@ -125,7 +146,7 @@ final class BackupWriter {
         }
     }
 
-    private void write(long writer, long mustCover) throws IOException {
+    private void write(long writer, long mustCover, @Nullable CompletableFuture<Long> requested) throws IOException {
         Path folder = ArchiveFolder.of(root, cluster);
         Path temporary = BackupRetention.temporaryFile(folder, writer);
         if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
@@ -135,7 +156,11 @@ final class BackupWriter {
         try {
             // The file is created first, so that an unusable folder costs no snapshot.
             try (FileChannel channel = ArchiveFiles.create(temporary)) {
-                SnapshotInfo snapshot = takeSnapshot();
+                SnapshotInfo snapshot =
+                        awaitSnapshot(requested == null ? admin.snapshot().toCompletableFuture() : requested);
+                if (snapshot == null) {
+                    return;
+                }
                 index = snapshot.position().index();
                 if (index < mustCover) {
                     throw new IOException("the snapshot does not cover the gap in the archived log yet");
@@ -156,17 +181,24 @@ final class BackupWriter {
         BackupRetention.apply(ArchiveFolder.list(folder), index, Instant.now(), options.backupRetention());
     }
 
-    private SnapshotInfo takeSnapshot() throws IOException {
-        CompletableFuture<Long> taken = admin.snapshot().toCompletableFuture();
+    /** Returns null if the snapshot is left for a later call. */
+    private @Nullable SnapshotInfo awaitSnapshot(CompletableFuture<Long> taken) throws IOException {
+        long start = System.nanoTime();
         while (!taken.isDone()) {
             checkRunning();
+            if (System.nanoTime() - start > SNAPSHOT_WAIT_NANOS) {
+                pendingSnapshot = taken;
+                return null;
+            }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
-        if (taken.isCompletedExceptionally()) {
+        SnapshotInfo snapshot = snapshots.newestWithData();
+        // An idle group refuses to take another snapshot. Writing its last one again shows that the backup is up to date.
+        boolean isUpToDate = snapshot != null && snapshot.position().index() >= admin.status().appliedIndex();
+        if (taken.isCompletedExceptionally() && !isUpToDate) {
             Throwable cause = taken.handle((index, failure) -> failure).join();
             throw new IOException("no snapshot was taken: " + cause.getMessage(), cause);
         }
-        SnapshotInfo snapshot = snapshots.newestWithData();
         if (snapshot == null) {
             throw new IOException("the snapshot was deleted before it could be copied: raise --snapshots-kept");
         }

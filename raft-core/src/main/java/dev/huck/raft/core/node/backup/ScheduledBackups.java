@@ -5,8 +5,9 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.platform.archive.ArchiveFiles;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -16,74 +17,98 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node's {@link LogArchiver} and {@link BackupWriter}, each on its own thread, and reports their state. Only
+ * Archives the logs of all groups of a node on one thread, writes their backups on another, and reports their state. Only
  * these threads touch the backup folder, so a folder that fails or hangs does not affect the cluster.
  */
-public final class ScheduledBackups {
+public final class ScheduledBackups implements Backups {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long MAX_QUEUE_BYTES = 64L << 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_CLEANUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long STOP_TIMEOUT_MILLIS = 2_000;
-
-    /** A failed backup may have cost a snapshot, so the retries back off up to this many periods. */
-    private static final int MAX_BACKUP_RETRY_PERIODS = 60;
 
     private final Path root;
     private final Options options;
     private final ClusterAdmin admin;
-    private final SnapshotStore snapshots;
+    private final Supplier<GroupDirectory> directory;
     private final ArchiveQueue queue;
+    private final GroupBackups home;
+
+    /** The default group first. A replica that is started again follows its previous run. */
+    private final List<GroupBackups> groups = new CopyOnWriteArrayList<>();
+
     private final Thread archiveThread = new Thread(this::archive, "huck-log-archive");
+    private final Thread backupThread = new Thread(this::writeBackups, "huck-backups");
+    private boolean hasCleanupFailed;
 
-    private volatile @Nullable LogArchiver archiver;
-    private volatile @Nullable BackupWriter writer;
-    private volatile @Nullable String archiveFailure;
-    private volatile @Nullable String backupFailure;
-    private volatile boolean isStopped;
-    private final long startedAt = System.nanoTime();
-
-    /** Creates the backups of a node that writes them to {@code root}, and registers their gauges. */
-    public ScheduledBackups(Path root, ProcessResources host, ClusterAdmin admin, SnapshotStore snapshots) {
+    /**
+     * Creates the backups of a node that writes them to {@code root}, and registers their gauges.
+     *
+     * @param admin of the default group
+     * @param snapshots of the default group
+     */
+    public ScheduledBackups(
+            Path root,
+            ProcessResources host,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            Supplier<GroupDirectory> directory) {
         this.root = root;
         this.options = host.options();
         this.admin = admin;
-        this.snapshots = snapshots;
+        this.directory = directory;
         this.queue = new ArchiveQueue(Math.min(MAX_QUEUE_BYTES, host.budget().limit() / 2));
+        this.home = new GroupBackups(this, null, admin, snapshots, queue);
+        groups.add(home);
         NodeMetrics metrics = host.metrics();
         metrics.addGauge(
                 "backup_interval_seconds", () -> options.backupInterval().toSeconds());
-        metrics.addGauge("backup_age_seconds", () -> age().map(age -> Math.max(0, age.toSeconds()))
-                .orElse(-1L));
-        metrics.addGauge("backup_log_lag_seconds", () -> TimeUnit.NANOSECONDS.toSeconds(lagNanos()));
+        metrics.addGauge("backup_age_seconds", () -> home.age().isEmpty() ? -1 : oldestAgeSeconds());
+        metrics.addGauge(
+                "backup_log_lag_seconds",
+                () -> TimeUnit.NANOSECONDS.toSeconds(
+                        groups.stream().mapToLong(GroupBackups::lagNanos).max().orElse(0)));
     }
 
-    /** Queues committed entries for the archive. Never waits. */
+    private long oldestAgeSeconds() {
+        return groups.stream()
+                .flatMap(group -> group.age().stream())
+                .mapToLong(Duration::toSeconds)
+                .reduce(0, Math::max);
+    }
+
+    /** Returns the backups of one of the node's replicas, which share this object's threads and memory limit. */
+    public Backups forReplica(ReplicaIdentity replica, ClusterAdmin replicaAdmin, SnapshotStore snapshots) {
+        return new GroupBackups(this, replica, replicaAdmin, snapshots, queue.newSibling());
+    }
+
+    @Override
     public void onCommitted(List<LogEntry> entries) {
-        queue.add(entries);
-        if (queue.isFilling() && archiveFailure == null) {
-            LockSupport.unpark(archiveThread);
-        }
+        home.onCommitted(entries);
     }
 
+    @Override
     public void start() {
         archiveThread.setDaemon(true);
         archiveThread.start();
+        backupThread.setDaemon(true);
+        backupThread.start();
     }
 
-    /** Archives the remaining entries, unless that takes longer than two seconds. */
+    @Override
     public void stop() {
-        isStopped = true;
-        LockSupport.unpark(archiveThread);
+        home.stop();
+        wakeWriter();
         try {
             archiveThread.join(STOP_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
@@ -91,97 +116,102 @@ public final class ScheduledBackups {
         }
     }
 
+    /** Reports the first group whose backups fail, or else the default group. */
+    @Override
+    public Health.Check check() {
+        return groups.stream()
+                .map(GroupBackups::check)
+                .filter(check -> !check.passed())
+                .findFirst()
+                .orElseGet(home::check);
+    }
+
+    Path root() {
+        return root;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    void add(GroupBackups replica) {
+        groups.add(replica);
+        wake();
+    }
+
+    void wake() {
+        LockSupport.unpark(archiveThread);
+    }
+
+    void wakeWriter() {
+        LockSupport.unpark(backupThread);
+    }
+
+    boolean isDefaultGroupFailing() {
+        return home.isFailing();
+    }
+
+    /** A folder that vanishes after the start is not created again, because its volume may have been unmounted. */
+    void requireRoot() throws NoSuchFileException {
+        if (home.hasFolder() && !Files.isDirectory(root)) {
+            throw new NoSuchFileException(root.toString());
+        }
+    }
+
     private void archive() {
-        NodeStatus status = admin.status();
-        while (status.clusterId() == 0) {
-            if (isStopped) {
+        while (admin.status().clusterId() == 0) {
+            if (home.isStopped()) {
                 return;
             }
             LockSupport.parkNanos(PERIOD_NANOS / 10);
-            status = admin.status();
         }
-        long cluster = status.clusterId();
-        LogArchiver log = new LogArchiver(root, cluster, status.storeId(), options.backupInterval(), queue);
-        archiver = log;
+        long cluster = admin.status().clusterId();
         boolean isLastRound = false;
         while (!isLastRound) {
-            isLastRound = isStopped;
-            try {
-                // A folder that vanishes later is not created again, because its volume may have been unmounted.
-                if (writer != null && !Files.isDirectory(root)) {
-                    throw new NoSuchFileException(root.toString());
+            isLastRound = home.isStopped();
+            for (GroupBackups group : groups) {
+                boolean hasEnded = group.isStopped() && !group.equals(home);
+                group.archive(cluster);
+                if (hasEnded) {
+                    group.discardQueue();
+                    groups.remove(group);
                 }
-                ArchiveFiles.createFolders(ArchiveFolder.of(root, cluster));
-                if (writer == null) {
-                    startWriter(cluster, log);
-                }
-                log.flush();
-                archiveFailure = null;
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                archiveFailure = report("the log can't be archived", e, archiveFailure);
             }
-            if (!isStopped) {
+            if (!home.isStopped()) {
                 LockSupport.parkNanos(PERIOD_NANOS);
             }
         }
     }
 
-    private void startWriter(long cluster, LogArchiver log) {
-        BackupWriter backups = new BackupWriter(root, cluster, options, admin, snapshots, () -> isStopped);
-        Thread thread = new Thread(() -> writeBackups(backups, log), "huck-backups");
-        thread.setDaemon(true);
-        thread.start();
-        writer = backups;
-    }
-
-    private void writeBackups(BackupWriter backups, LogArchiver log) {
-        int periods = 1;
-        while (!isStopped) {
-            try {
-                backups.writeIfDue(log.discontinuities());
-                backupFailure = null;
-                periods = 1;
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                backupFailure = report("no backup can be written", e, backupFailure);
-                periods = Math.min(2 * periods, MAX_BACKUP_RETRY_PERIODS);
+    private void writeBackups() {
+        long cleanupInterval = Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
+        long cleanedAt = System.nanoTime();
+        while (!home.isStopped()) {
+            groups.forEach(GroupBackups::writeBackupIfDue);
+            if (System.nanoTime() - cleanedAt >= cleanupInterval) {
+                cleanedAt = System.nanoTime();
+                deleteFormerGroups();
             }
-            for (int i = 0; i < periods && !isStopped; i++) {
-                LockSupport.parkNanos(PERIOD_NANOS);
+            LockSupport.parkNanos(PERIOD_NANOS);
+        }
+    }
+
+    private void deleteFormerGroups() {
+        try {
+            NodeStatus status = admin.status();
+            if (directory.get().isInUse() && status.leader().isPresent() && !home.isStopped()) {
+                BackupRetention.applyToFormerGroups(
+                        ArchiveFolder.of(root, status.clusterId()),
+                        directory.get(),
+                        Instant.now(),
+                        options.backupRetention());
             }
+            hasCleanupFailed = false;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            if (!hasCleanupFailed) {
+                LOG.warn("the backups of former groups can't be deleted: {}", IoErrors.describe(e));
+            }
+            hasCleanupFailed = true;
         }
-    }
-
-    /** Describes a failure, and logs it unless the previous attempt has failed too. */
-    private String report(String what, Throwable cause, @Nullable String previous) {
-        String failure = what + ": " + IoErrors.describe(cause);
-        if (previous == null && !isStopped) {
-            LOG.error("{}. This node keeps serving, and tries again; check {}", failure, root);
-        }
-        return failure;
-    }
-
-    private Optional<Duration> age() {
-        return Optional.ofNullable(writer).flatMap(BackupWriter::age);
-    }
-
-    private long lagNanos() {
-        LogArchiver log = archiver;
-        return log == null ? queue.waitedNanos() : log.lagNanos();
-    }
-
-    /** Returns the check {@link Health#BACKUPS}. */
-    public Health.Check check() {
-        String failure = archiveFailure;
-        failure = failure == null ? backupFailure : failure;
-        if (failure == null && lagNanos() > MAX_LAG_NANOS) {
-            failure = root + " has not accepted the log for " + TimeUnit.NANOSECONDS.toSeconds(lagNanos()) + " s";
-        }
-        Optional<Duration> age = age();
-        String detail =
-                age.map(each -> "the newest is " + each.toSeconds() + " s old").orElse("there is none yet");
-        Duration waited = age.orElse(Duration.ofNanos(System.nanoTime() - startedAt));
-        boolean isOverdue =
-                waited.compareTo(options.backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
-        return new Health.Check(Health.BACKUPS, failure == null && !isOverdue, failure == null ? detail : failure);
     }
 }

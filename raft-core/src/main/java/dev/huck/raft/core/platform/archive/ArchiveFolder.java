@@ -106,7 +106,7 @@ public record ArchiveFolder(Path path, List<Backup> backups, List<ArchiveSegment
         return found.stream().findFirst();
     }
 
-    private static List<Path> sortedFiles(Path folder) throws IOException {
+    static List<Path> sortedFiles(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();
         } catch (UncheckedIOException e) {

@@ -181,6 +181,17 @@ public interface NodeEnvironment extends AutoCloseable {
         throw new IOException("this environment has no folders for groups");
     }
 
+    /**
+     * Renames the folder of a replica, which is not open, so that no start opens it again.
+     *
+     * @param folder the folder's name
+     * @return the folder's new path
+     * @throws IOException if the operation failed
+     */
+    default String setReplicaFolderAside(String folder) throws IOException {
+        throw new IOException("this environment has no folders for groups");
+    }
+
     /** Ends the event threads and unlocks the directory. Idempotent. */
     @Override
     default void close() {}

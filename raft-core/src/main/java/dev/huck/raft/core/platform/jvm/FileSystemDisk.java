@@ -49,7 +49,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             "remnant");
     /** Matches the files that a node or a repair may create, to recognise a directory that another program uses. */
     private static final Pattern NODE_FILE_PATTERN =
-            Pattern.compile("LOCK|(node|log|remnant|snapshots|state|users|pledge|replica|groups)([.].*)?");
+            Pattern.compile("LOCK|(node|log|remnant|snapshots|state|users|pledge|replica|groups|backups)([.].*)?");
     /** The file in whose first line another engine writes its name, to mark the directory as its own. */
     private static final String ENGINE_MARKER_FILE = "engine";
     /** File systems create this folder in their root directory. */

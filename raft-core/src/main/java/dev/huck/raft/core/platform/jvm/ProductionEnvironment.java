@@ -23,6 +23,7 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -161,6 +162,15 @@ public final class ProductionEnvironment implements NodeEnvironment {
     public void deleteReplicaFolder(String folder) throws IOException {
         FileSystemDisk.deleteAll(
                 options.directory().resolve(ReplicaIdentity.PARENT_FOLDER).resolve(folder));
+    }
+
+    @Override
+    public String setReplicaFolderAside(String folder) throws IOException {
+        Path parent = options.directory().resolve(ReplicaIdentity.PARENT_FOLDER);
+        Path kept = parent.resolve(LogFolder.freeName(parent, folder + ".old"));
+        Files.move(parent.resolve(folder), kept, StandardCopyOption.ATOMIC_MOVE);
+        disk.forceFolder(ReplicaIdentity.PARENT_FOLDER);
+        return kept.toString();
     }
 
     @Override

@@ -1,7 +1,10 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
@@ -58,6 +61,34 @@ public final class BackupFile {
     /** Describes a backup by its header, without verifying the rest of the file. */
     public static SnapshotInfo readHeader(Disk.File file, String name) throws IOException {
         return SnapshotStore.info(SnapshotHeader.decode(SnapshotHeader.read(file, name), name), file.length(), name);
+    }
+
+    /** Reads the directory of groups with which a backup begins, without verifying the rest of the file. */
+    public static GroupDirectory readGroups(Disk.File file, String name) throws IOException {
+        SnapshotInputStream in = new SnapshotInputStream(file, name);
+        return !in.header().isMarker() && in.read() == GroupDirectoryCodec.FORMAT
+                ? GroupDirectoryCodec.read(new DataInputStream(in))
+                : GroupDirectory.EMPTY;
+    }
+
+    /**
+     * Saves a copy of this backup, which has a directory of groups, with another directory. The copy's digest depends on that
+     * directory, so a repeated restore never takes one copy for another.
+     */
+    public SnapshotInfo copyWithGroups(GroupDirectory groups, SnapshotStore to) throws IOException {
+        long digest = info.digest() ^ groups.toString().hashCode();
+        return to.save(info.position(), info.configuration(), info.stamp(), digest, out -> {
+            DataInputStream in = new DataInputStream(new SnapshotInputStream(file, info.name(), info.length()));
+            if (in.readByte() != GroupDirectoryCodec.FORMAT) {
+                throw new IOException(info.name() + " has changed during the restore");
+            }
+            GroupDirectoryCodec.read(in);
+            GroupDirectoryCodec.write(groups, out);
+            byte[] piece = new byte[CHUNK_BYTES];
+            for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
+                out.write(piece, 0, length);
+            }
+        });
     }
 
     private static boolean isLineBreak(Disk.File file, long position) throws IOException {

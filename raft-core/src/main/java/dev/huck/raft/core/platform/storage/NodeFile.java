@@ -158,9 +158,10 @@ public final class NodeFile implements AutoCloseable {
      * @param first the first copy; null if it is damaged
      * @param second the second copy; null if it is damaged
      * @param newest the newer of the two
+     * @param hasGroups see {@link NodeFile#hasGroups}
      */
     public record NodeRecordCopies(
-            @Nullable NodeRecord first, @Nullable NodeRecord second, @Nullable NodeRecord newest) {}
+            @Nullable NodeRecord first, @Nullable NodeRecord second, @Nullable NodeRecord newest, boolean hasGroups) {}
 
     /**
      * Reads both copies of the node record and changes neither.
@@ -180,7 +181,7 @@ public final class NodeFile implements AutoCloseable {
             NodeFileSlot first = readSlot(file, 0);
             NodeFileSlot second = readSlot(file, 1);
             NodeFileSlot newest = newest(first, second);
-            return new NodeRecordCopies(record(first), record(second), record(newest));
+            return new NodeRecordCopies(record(first), record(second), record(newest), newest != null && newest.hasGroups());
         }
     }
 

@@ -19,7 +19,8 @@ public final class ReplicaFile {
     private static final String TEMPORARY = "replica.tmp";
     private static final int MAX_BYTES = 1 << 10;
     private static final Pattern CONTENT = Pattern.compile(
-            "group ([\\w-]+)\nid (\\d{1,18})\nkind ([\\w-]+)\nreplica (\\d{1,18})\nfounder (true|false)\ncrc32c \\w+\n");
+            "group ([\\w-]+)\nid (\\d{1,18})\nkind ([\\w-]+)\nreplica (\\d{1,18})\nfounder (true|false)\n"
+                    + "cluster ([0-9a-f]{1,16})\ncrc32c \\w+\n");
 
     private ReplicaFile() {}
 
@@ -41,7 +42,8 @@ public final class ReplicaFile {
                     Long.parseLong(content.group(2)),
                     content.group(3),
                     Long.parseLong(content.group(4)),
-                    Boolean.parseBoolean(content.group(5)));
+                    Boolean.parseBoolean(content.group(5)),
+                    Long.parseUnsignedLong(content.group(6), 16));
             return Arrays.equals(bytes, encode(identity)) ? identity : null;
         }
     }
@@ -66,7 +68,8 @@ public final class ReplicaFile {
 
     private static byte[] encode(ReplicaIdentity identity) {
         String text = "group " + identity.group() + "\nid " + identity.groupId() + "\nkind " + identity.kind()
-                + "\nreplica " + identity.number() + "\nfounder " + identity.isFounder() + "\n";
+                + "\nreplica " + identity.number() + "\nfounder " + identity.isFounder() + "\ncluster "
+                + Long.toHexString(identity.homeClusterId()) + "\n";
         CRC32C checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.US_ASCII));
         return (text + "crc32c " + Long.toHexString(checksum.getValue()) + "\n").getBytes(StandardCharsets.US_ASCII);

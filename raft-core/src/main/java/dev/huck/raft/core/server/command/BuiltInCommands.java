@@ -157,6 +157,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         ReadinessCheck.declare(cluster, table);
         new UhahaClusterCommands(cluster).declare(table);
         saving.declare(table);
+        new GroupBackupCommand(options, host.budget().limit() / 4).declare(table);
         table.group("server");
         saving.declareSave(table);
         this.commands = table.build();

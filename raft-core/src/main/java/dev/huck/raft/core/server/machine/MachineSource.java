@@ -53,6 +53,11 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
         return machine == null ? supplier.get() : machine;
     }
 
+    /** Returns the application's supplier, for the other groups of the same kind. */
+    public Supplier<? extends Machine> supplier() {
+        return supplier;
+    }
+
     /** Returns a state machine without data, into which a backup can be loaded on trial. */
     public Machine getEmpty() throws IOException {
         if (disk != null) {

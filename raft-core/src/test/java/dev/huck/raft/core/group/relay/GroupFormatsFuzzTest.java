@@ -91,7 +91,7 @@ class GroupFormatsFuzzTest {
 
     private void checkReplicaFile() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        ReplicaIdentity identity = new ReplicaIdentity("orders", 12, "queue", 14, true);
+        ReplicaIdentity identity = new ReplicaIdentity("orders", 12, "queue", 14, true, -7);
         ReplicaFile.write(disk, identity);
         boolean isIntact;
         try (Disk.File file = disk.open("replica")) {
