@@ -506,6 +506,9 @@ public final class Options {
      * the directory has data that was not restored, the node does not start. The other nodes then join with empty
      * directories.
      *
+     * <p>A cluster with {@link Groups} is restored from a {@link #backupDirectory}, or from the folder that
+     * {@code RAFT GROUP BACKUP} has written. Each group starts on this node, and regains its replicas as nodes join.
+     *
      * <p>With {@link #expect}, all nodes get this option. The node that they elect stops with a
      * {@link HuckException.Stopped} whose code is {@code RESTORING}, and restores the backup when it is opened again.
      *

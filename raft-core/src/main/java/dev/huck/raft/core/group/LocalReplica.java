@@ -47,6 +47,9 @@ final class LocalReplica {
     /** The cluster id that the replica had when it last ran; 0 for none. */
     private long clusterId;
 
+    /** Whether the replica was created before the default group got its present cluster id. */
+    private boolean isFromFormerCluster;
+
     private boolean isStopping;
     private @Nullable String problem;
     private long failedAt;
@@ -86,10 +89,13 @@ final class LocalReplica {
             return;
         }
         if (record == null || replica == null || (opened != null && !matches(opened.identity(), record))) {
-            clusterId = opened == null ? clusterId : opened.replica().node().status().clusterId();
+            if (opened != null) {
+                clusterId = opened.replica().node().status().clusterId();
+                isFromFormerCluster = homeClusterId() != 0 && homeClusterId() != opened.identity().homeClusterId();
+            }
             // A directory that does not know the number yet lags, and proves nothing. But after a forced configuration of
             // the default group, the directory may never learn the number.
-            if (number < current.nextId() || (opened != null && isFromFormerCluster(opened.identity()))) {
+            if (number < current.nextId() || isFromFormerCluster) {
                 remove(isSuperseded(record));
             }
         } else if (opened == null) {
@@ -132,11 +138,6 @@ final class LocalReplica {
 
     private long homeClusterId() {
         return directory.cluster().status().clusterId();
-    }
-
-    private boolean isFromFormerCluster(ReplicaIdentity identity) {
-        long home = homeClusterId();
-        return home != 0 && home != identity.homeClusterId();
     }
 
     /** Whether the group continues from another replica, on which an operator has forced a configuration. */

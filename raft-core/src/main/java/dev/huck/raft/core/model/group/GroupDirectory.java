@@ -101,7 +101,7 @@ public record GroupDirectory(
      * @param empty the names of the groups that are founded without a backup; they don't affect the replicas' numbers
      */
     public GroupDirectory restoredOn(String node, Set<String> empty) {
-        GroupDirectory restored = withOperations(new TreeSet<>(), false);
+        GroupDirectory restored = withOperations(new TreeSet<>(), false).with(isSharded() ? shards.restored() : shards);
         for (GroupRecord group : groups.values()) {
             restored = restored.with(
                     group.refounded(0, !empty.contains(group.name()), group.placement().startingOn(node), List.of()));

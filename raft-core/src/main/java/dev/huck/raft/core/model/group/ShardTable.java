@@ -63,6 +63,11 @@ public record ShardTable(long version, List<Long> synced, int shardsPerNode, Sor
         return new ShardTable(version + 1, synced, shardsPerNode, clusterPorts);
     }
 
+    /** Returns the table of a restored cluster. A shard's backup is of another moment, so the shard waits for a new copy. */
+    ShardTable restored() {
+        return new ShardTable(version + 1, Collections.nCopies(count(), 0L), shardsPerNode, new TreeMap<>());
+    }
+
     ShardTable withSynced(int shard, long copied) {
         List<Long> versions = new ArrayList<>(synced);
         versions.set(shard, Math.max(copied, synced.get(shard)));
