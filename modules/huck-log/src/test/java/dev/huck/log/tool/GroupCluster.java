@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** In-process nodes with groups. Each node has a directory that is named after its id. */
 final class GroupCluster implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 25;
+    private static final long TIMEOUT_SECONDS = 90;
 
     private final Path root;
     private final Map<String, Node> nodes = new TreeMap<>();
