@@ -142,8 +142,11 @@ public final class RegisterWorkload {
     /** Records an operation that was sent earlier, when its group was not known yet. */
     SimClientOperation adopt(SimClientOperation sent) {
         long floor = sent.consistency == Consistency.LOW ? 0 : realTime.minPosition(Consistency.LOW, sent.invoked, 0);
+        // The connection may have gone on at another replica, while the first replica still had this write.
+        boolean isUnordered = tag != 0 && sent.outcome == OperationOutcome.UNKNOWN;
+        int connection = isUnordered ? newConnection() : sent.connection;
         SimClientOperation operation = new SimClientOperation(
-                sent.id, sent.connection, sent.kind, sent.key, sent.invoked, sent.consistency, floor);
+                sent.id, connection, sent.kind, sent.key, sent.invoked, sent.consistency, floor);
         operation.outcome = sent.outcome;
         operations.add(operation);
         return operation;
