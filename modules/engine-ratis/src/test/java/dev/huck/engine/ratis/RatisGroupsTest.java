@@ -302,18 +302,18 @@ class RatisGroupsTest {
                 return false;
             }
         });
-        for (String group : List.of("heap", "disk")) {
-            assertEquals(1, ask("a", group, "add"));
-            assertEquals(1, ask("a", group, "count"));
-        }
+        assertEquals(1, ask("a", "heap", "add"));
+        assertEquals(1, ask("a", "heap", "count"));
+        assertEquals(1, ask("a", "disk", "incr"));
         stopAll();
         delete(folder.resolve("a"));
 
         start("a", false, options -> options.restore(backups));
-        for (String group : List.of("heap", "disk")) {
-            eventually(group, () -> !send("a", group, "count").isError());
-            assertEquals(2, ask("a", group, "add"));
-        }
+        eventually(
+                "both groups",
+                () -> !send("a", "heap", "count").isError() && !send("a", "disk", "get").isError());
+        assertEquals(2, ask("a", "heap", "add"));
+        assertEquals(2, ask("a", "disk", "incr"));
         start("c", true);
         eventually("a second replica", () -> node("a").groups().list().stream()
                 .anyMatch(group -> group.name().equals("heap") && group.voters().equals(List.of("a", "c"))));
