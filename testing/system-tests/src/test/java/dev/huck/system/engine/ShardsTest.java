@@ -1,0 +1,201 @@
+package dev.huck.system.engine;
+
+import static dev.huck.system.engine.GroupTestCalls.done;
+import static dev.huck.system.engine.GroupTestCalls.ids;
+import static dev.huck.system.engine.GroupTestCalls.pipeline;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.example.clone.CloneMachine;
+import dev.huck.harness.Await;
+import dev.huck.harness.RespTestClient;
+import dev.huck.harness.RespTestClient.ErrorReply;
+import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Tests that the usual port of a cluster with shards looks like one Redis. The keys {@code b}, {@code c} and {@code a} belong to the
+ * shards 0, 1 and 2. Node 3 has no replicas, so its clients are relayed.
+ */
+@Tag("long")
+class ShardsTest {
+    @RegisterExtension
+    static final TestCluster CLUSTER = TestCluster.of(4, CloneMachine::new).options(options -> options.backend("memory")
+            .electionTimeoutMin(Duration.ofSeconds(2))
+            .electionTimeoutMax(Duration.ofSeconds(4))
+            .shards(3));
+
+    private final List<RespTestClient> clients = new ArrayList<>();
+    private RespTestClient local;
+    private RespTestClient relayed;
+
+    @BeforeAll
+    static void placeShards() throws Exception {
+        Await.until("three shards with three replicas", () -> CLUSTER.node(0).groups().list().stream()
+                        .filter(group -> group.state() == GroupInfo.State.READY && group.voters().size() == 3)
+                        .count() == 3);
+        done(CLUSTER.node(0).groups().drain(ids(CLUSTER, 3).get(0)));
+    }
+
+    private RespTestClient connect(int node) throws IOException {
+        RespTestClient client = GroupTestCalls.connect(CLUSTER, node, "default");
+        clients.add(client);
+        return client;
+    }
+
+    @BeforeEach
+    void deleteAllKeys() throws IOException {
+        local = connect(1);
+        relayed = connect(3);
+        assertEquals("OK", relayed.call("FLUSHALL"));
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (RespTestClient client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void eachShardHasOnlyItsKeys() throws IOException {
+        assertEquals("OK", relayed.call("MSET", "a", 1, "b", 2, "c", 3));
+        assertEquals(
+                "[OK, [b], CROSSSLOT, OK, [c], OK, [a]]",
+                pipeline(local, "RAFT GROUP USE shard-0", "KEYS *", "SET a 9", "RAFT GROUP USE shard-1", "KEYS *", "RAFT GROUP USE shard-2", "KEYS *"));
+    }
+
+    @Test
+    void splitCommandsKeepTheOrderOfKeysAndReplies() throws IOException {
+        for (RespTestClient client : List.of(local, relayed)) {
+            assertEquals(
+                    "[OK, [4, null, 2, 3, 4], 4, 3, x, 3, 2, 1, 0]",
+                    pipeline(client, "MSET a 1 b 2 c 3 a 4", "MGET a none b c a", "EXISTS a b c a", "TOUCH a b c", "ECHO x", "DBSIZE", "DEL a b none", "UNLINK b c", "DBSIZE"));
+        }
+    }
+
+    @Test
+    void commandsAcrossSlotsChangeNothing() throws IOException {
+        assertEquals(
+                "[OK, CROSSSLOT, CROSSSLOT, CROSSSLOT, OK, QUEUED, QUEUED, CROSSSLOT, [1, null, null]]",
+                pipeline(relayed, "SET a 1", "RENAME a b", "MSETNX b 1 c 1", "EVAL return 2 a b", "MULTI", "SET a 2", "SET b 2", "EXEC", "MGET a b c"));
+        Object undeclared = relayed.call("EVAL", "return redis.call('set', 'b', 1)", 1, "a");
+        assertTrue(undeclared instanceof ErrorReply, String.valueOf(undeclared));
+        assertEquals("[[a]]", pipeline(local, "KEYS *"));
+    }
+
+    @Test
+    void transactionInOneSlotSeesChangesOfWatchedKeys() throws IOException {
+        assertEquals("[OK, OK, QUEUED, QUEUED, [1, 2]]", pipeline(relayed, "WATCH {u}1", "MULTI", "INCR {u}1", "INCRBY {u}2 2", "EXEC"));
+        assertEquals("OK", relayed.call("WATCH", "{u}1"));
+        assertEquals(2L, local.call("INCR", "{u}1"));
+        assertEquals("[OK, QUEUED, null, 2]", pipeline(relayed, "MULTI", "INCR {u}2", "EXEC", "GET {u}2"));
+    }
+
+    @Test
+    void scanReturnsEveryKeyOfEveryShard() throws IOException {
+        Set<String> keys = IntStream.range(0, 500).mapToObj(i -> "k" + i).collect(Collectors.toSet());
+        pipeline(local, keys.stream().map(key -> "SET " + key + " v").toArray(String[]::new));
+        Set<Object> found = new HashSet<>();
+        Object cursor = "0";
+        for (int page = 0; page == 0 || !cursor.equals("0"); page++) {
+            List<?> reply = (List<?>) (page % 2 == 0 ? local : relayed).call("SCAN", cursor, "COUNT", 17);
+            cursor = reply.get(0);
+            found.addAll((List<?>) reply.get(1));
+        }
+        assertEquals(keys, found);
+        assertTrue(String.valueOf(relayed.call("INFO", "keyspace")).contains("db0:keys=500,"));
+    }
+
+    @Test
+    void scriptsAndFunctionsAreInEveryShardOnceAcknowledged() throws IOException {
+        Object sha = relayed.call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])");
+        assertEquals("[1, 1, 1]", pipeline(local, "EVALSHA " + sha + " 1 a", "EVALSHA " + sha + " 1 b", "EVALSHA " + sha + " 1 c"));
+        assertEquals("lib", local.call("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function(k) return k[1] end)"));
+        assertEquals(
+                "[a, b, c, OK, OK, ERR, NOSCRIPT, [0]]",
+                pipeline(relayed, "FCALL f 1 a", "FCALL f 1 b", "FCALL f 1 c", "FUNCTION FLUSH", "SCRIPT FLUSH", "FCALL f 1 a", "EVALSHA " + sha + " 1 b", "SCRIPT EXISTS " + sha));
+    }
+
+    @Test
+    void blockedClientIsServedFromAnotherNode() throws Exception {
+        relayed.send("BLPOP", "{q}1", "{q}2", 0);
+        relayed.send("GET", "b");
+        assertEquals(1L, local.call("RPUSH", "{q}2", "job"));
+        assertEquals(List.of("{q}2", "job"), relayed.receive());
+        assertEquals(null, relayed.receive());
+        assertEquals(0L, local.call("DBSIZE"));
+    }
+
+    @Test
+    void sessionRunsACommandOnceInEveryShard() throws IOException {
+        Object id = relayed.call("RAFT", "SESSION", "OPEN");
+        String[] commands = {"RAFT SESSION DO " + id + " 1 1 INCR a", "RAFT SESSION DO " + id + " 2 1 INCR b", "RAFT SESSION DO " + id + " 3 1 INCR a"};
+        assertEquals("[1, 1, 2]", pipeline(relayed, commands));
+        assertEquals("[1, 1, 2]", pipeline(local, commands));
+        assertEquals("[1, [2, 1]]", pipeline(local, "RAFT SESSION CLOSE " + id, "MGET a b"));
+        assertTrue(local.call("RAFT", "SESSION", "DO", id, 4, 4, "INCR", "c") instanceof ErrorReply);
+    }
+
+    @Test
+    void trackingInvalidatesKeysOfEveryShard() throws IOException {
+        RespTestClient listener = connect(3);
+        Object id = listener.call("CLIENT", "ID");
+        listener.call("SUBSCRIBE", "__redis__:invalidate");
+        assertEquals("[OK, [null, null]]", pipeline(relayed, "CLIENT TRACKING on REDIRECT " + id, "MGET a b"));
+        for (String key : List.of("a", "b")) {
+            assertEquals("OK", local.call("SET", key, 1));
+            assertEquals(List.of("message", "__redis__:invalidate", List.of(key)), listener.receive());
+        }
+    }
+
+    @Test
+    void keyEventsAndMessagesOfScriptsReachAllNodes() throws IOException {
+        relayed.call("SUBSCRIBE", "__keyevent@0__:expired");
+        assertEquals("[OK, OK]", pipeline(local, "CONFIG SET notify-keyspace-events Ex", "SET c 1 PX 1"));
+        assertEquals(List.of("message", "__keyevent@0__:expired", "c"), relayed.receive());
+        local.call("EVAL", "redis.call('publish', '__keyevent@0__:expired', 'hello')", 1, "a");
+        assertEquals(List.of("message", "__keyevent@0__:expired", "hello"), relayed.receive());
+        assertEquals("OK", local.call("CONFIG", "SET", "notify-keyspace-events", ""));
+    }
+
+    @Test
+    void rightsApplyInEveryShardAndInScripts() throws Exception {
+        assertEquals("OK", relayed.call("ACL", "SETUSER", "ann", "on", ">secret", "~a", "~b", "+@all", "-incr"));
+        assertEquals(
+                "[OK, OK, NOPERM, NOPERM, NOPERM, [1, 2]]",
+                pipeline(relayed, "AUTH ann secret", "MSET a 1 b 2", "MSET a 3 c 3", "GET c", "INCR a", "MGET a b"));
+        assertTrue(relayed.call("EVAL", "return redis.call('incr', KEYS[1])", 1, "b") instanceof ErrorReply);
+        assertEquals("[[1, 2, null]]", pipeline(local, "MGET a b c"));
+    }
+
+    @Test
+    void maxmemoryIsDividedAmongTheShardsOfANode() throws IOException {
+        assertEquals("OK", local.call("CONFIG", "SET", "maxmemory", "3mb"));
+        int stored = 0;
+        while (stored < 100 && "OK".equals(relayed.call("SET", "{a}" + stored, "x".repeat(100_000)))) {
+            stored++;
+        }
+        assertEquals("[OOM, OK, OK]", pipeline(local, "SET a 1", "SET b 1", "CONFIG SET maxmemory 0"));
+        assertTrue(stored >= 8 && stored <= 12, stored + " values of 100 kB fitted into a third of 3 MB");
+    }
+
+    @Test
+    void onlyTheFirstDatabaseExists() throws IOException {
+        assertEquals("[OK, ERR, OK, ERR, ERR, ERR, [a]]", pipeline(local, "SELECT 0", "SELECT 1", "SET a 1", "MOVE a 1", "SWAPDB 0 1", "COPY a {a}b DB 1", "KEYS *"));
+    }
+}
