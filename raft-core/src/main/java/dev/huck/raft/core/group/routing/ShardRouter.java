@@ -36,6 +36,7 @@ final class ShardRouter {
     private final RouteContext context;
     private final MultiShardCommands multiShard;
     private final ShardedTransaction transaction;
+    private final SessionGaps sessionGaps = new SessionGaps();
     private final Function<ConnectionSettings, ClientHandler> home;
 
     /** @param home returns the default group's handler, prepared for a command's settings */
@@ -212,7 +213,14 @@ final class ShardRouter {
         Command carried = SessionTag.carried(command);
         CommandSpec spec = machine().commands().spec(carried);
         boolean isValid = spec != null && spec.arity().accepts(carried.count());
-        routes.send(routes.routeOf(spec != null && isValid ? requireOneShard(spec, carried) : CommandSlots.NONE), request);
+        int slot = spec != null && isValid ? requireOneShard(spec, carried) : CommandSlots.NONE;
+        // A command without keys goes to the same shard from every node, so that the shard recognizes a repetition.
+        int shard = HashSlot.shardOf(Math.max(slot, 0), routes.count());
+        Command skip = sessionGaps.skipBefore(SessionTag.parse(command), shard);
+        if (skip != null) {
+            routes.sendUnseen(routes.route(shard), request, skip);
+        }
+        routes.send(routes.route(shard), request);
     }
 
     /** Runs a command in the default group after all earlier commands. The receiver of the reply opens the gate. */

@@ -35,6 +35,21 @@ final class ClientSessionCommands {
                         .check(command -> command.integer(2))
                         .help("Closes a session; returns 1 if it existed.", "id"),
                 ClientHandler::write);
+        table.add(
+                CommandSpec.of("raft|session|skip", Arity.arity(6))
+                        .check(command -> {
+                            SessionTag.parse(command);
+                            command.integer(5);
+                        })
+                        .help("Tells a shard that numbers belong to other shards. Nodes send it by themselves.", "id", "first", "first-unanswered", "last"),
+                ClientSessionCommands::skip);
+    }
+
+    private static void skip(ClientHandler client, Command command) {
+        if (!client.context().group().isShard()) {
+            throw new CommandException("ERR only a shard skips numbers of a session");
+        }
+        client.write(command);
     }
 
     /** A node opens a session in all shards under one id, which it passes as a further argument. */

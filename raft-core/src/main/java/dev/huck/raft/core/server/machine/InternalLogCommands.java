@@ -180,7 +180,7 @@ public final class InternalLogCommands {
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {
-                openOrCloseSession(command, state.sessions(), bounds, context.nanos(), reply);
+                changeSession(command, state.sessions(), bounds, context.nanos(), reply);
             }
         } catch (CommandException e) {
             reply.error(ApplicationErrors.message(e));
@@ -265,10 +265,13 @@ public final class InternalLogCommands {
         recorded.error("ERR internal error in the reply (see the log of the node)");
     }
 
-    private static void openOrCloseSession(
+    private static void changeSession(
             Command command, SessionTable sessions, SessionLimits bounds, long now, Reply reply) {
         if (isOpen(command)) {
             reply.integer(sessions.open(command.count() == 3 ? command.integer(2) : now, now, bounds));
+        } else if (command.count() == 6 && command.is(0, "session") && command.is(1, "skip")) {
+            sessions.skip(SessionTag.parse(command), command.integer(5), bounds);
+            reply.ok();
         } else if (isClose(command)) {
             reply.integer(sessions.close(command.integer(2), now, bounds) ? 1 : 0);
         } else {

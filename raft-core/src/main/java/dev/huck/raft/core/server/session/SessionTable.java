@@ -159,6 +159,27 @@ public final class SessionTable {
         evict(limits);
     }
 
+    /**
+     * Skips numbers whose commands belong to other shards. Does nothing while an earlier number is missing.
+     *
+     * @param first the tag of the first number to skip
+     * @param last the last number to skip
+     */
+    public void skip(SessionTag first, long last, SessionLimits limits) {
+        ClientSession session = sessions.get(first.session());
+        if (session == null) {
+            return;
+        }
+        long before = session.cost();
+        session.acknowledge(first.firstUnanswered());
+        if (session.lastSequence() + 1 >= first.sequence()) {
+            while (session.lastSequence() < last && session.replyBytes() <= limits.replyBytes()) {
+                session.storeReply(ClientSession.NOT_KEPT);
+            }
+        }
+        bytes += session.cost() - before;
+    }
+
     /** Removes the sessions that have been idle for too long, measured in replicated time. */
     private void expire(long now, SessionLimits limits) {
         Iterator<ClientSession> idle = sessions.values().iterator();
