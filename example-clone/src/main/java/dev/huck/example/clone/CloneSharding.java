@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.store.Database;
@@ -55,6 +56,7 @@ final class CloneSharding implements Sharding {
             case "config-set" -> true;
             case "script" -> isOneOf(command, "load", "flush");
             case "function" -> isOneOf(command, "load", "delete", "flush", "restore");
+            case "import" -> RedisImportCommands.isForSharedState(command);
             default -> false;
         };
     }
@@ -66,6 +68,9 @@ final class CloneSharding implements Sharding {
     /** Many clients load their scripts whenever they start. */
     @Override
     public boolean changesSharedState(Command command) {
+        if (command.name().equals("import")) {
+            return RedisImportCommands.mayChangeData(command);
+        }
         boolean isLoad = command.count() == 2 && command.name().equals("script") && command.is(0, "load");
         return !isLoad || !scripts.isLoaded(command.bytes(1));
     }

@@ -1,148 +1,198 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import static dev.huck.example.clone.migrate.MigrationProgressPrinter.count;
+
+import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.raft.api.CommandTable;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
- * {@code bin/clone follow}: copies a running Redis into a cluster, and keeps the copy up to date until the
+ * {@code bin/clone follow}: copies a running Redis or Redis Cluster into a cluster, and keeps the copy up to date until the
  * {@link MigrationSwitchover}.
  */
 final class LiveRedisImporter {
     private static final long POLL_INTERVAL_MILLIS = 500;
 
-    private final SourceRedis source;
-    private final ExistingDataPolicy existingData;
-    private final RedisImportSession run;
-    private final MigrationProgressPrinter printer;
+    /** The commands that a master replicates only during an atomic slot migration. */
+    private static final Set<String> SLOT_COMMANDS = Set.of("cluster", "trimslots");
 
-    private boolean hasBegun;
-    /** The replication position that the cluster has applied; null until the cluster has the whole dump. */
-    private volatile @Nullable RedisReplicationPosition position;
+    private final SourceMasters source;
+    private final ExistingDataPolicy existingData;
+    private final List<MigrationTargetClient> groups;
+    private final Supplier<CommandTable> commands;
+    private final MigrationProgressPrinter printer;
+    private final ClusterImport run;
+    private final List<RedisReplicationReader> readers = new ArrayList<>();
+
+    private volatile boolean hasAllDumps;
 
     LiveRedisImporter(
-            SourceRedis source,
+            SourceMasters source,
             ExistingDataPolicy existingData,
-            RedisImportSession run,
+            List<MigrationTargetClient> groups,
+            Supplier<CommandTable> commands,
             MigrationProgressPrinter printer) {
         this.source = source;
         this.existingData = existingData;
-        this.run = run;
+        this.groups = groups;
+        this.commands = commands;
         this.printer = printer;
+        run = new ClusterImport(groups, existingData, source.layout(), source.servers().size());
     }
 
     void run() throws InterruptedException {
-        source.requireAllSlots();
-        SourceRedis.ReplicationInfo info = source.info();
-        RedisImportStatus status = run.status();
-        if (existingData == ExistingDataPolicy.REFUSE && status.isImporting()) {
-            resume(status, info);
-        } else if (existingData == ExistingDataPolicy.REFUSE && status.hasData()) {
+        List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
+        if (existingData == ExistingDataPolicy.REFUSE && statuses.stream().anyMatch(RedisImportStatus::isImporting)) {
+            resume(statuses);
+        } else if (existingData == ExistingDataPolicy.REFUSE && statuses.stream().anyMatch(RedisImportStatus::hasData)) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT, "the cluster has data: add --replace to delete it");
+        } else if (groups.size() > 1) {
+            source.servers().forEach(LiveRedisImporter::requireOneDatabase);
         }
-        MigrationBatchQueue batches = new MigrationBatchQueue();
-        RedisReplicationReader replica =
-                new RedisReplicationReader(source.server(), position, existingData, batches, printer);
-        batches.startProducer(replica::read);
-        Thread watcher = new Thread(this::reportLag, "watcher");
-        watcher.setDaemon(true);
-        watcher.start();
+        List<ClusterImport.Task> tasks = new ArrayList<>();
+        for (int master = 0; master < source.servers().size(); master++) {
+            readers.add(reader(master));
+            tasks.add(readers.get(master)::read);
+        }
+        tasks.add(this::watch);
         try {
-            copy(batches, replica);
+            run.copy(tasks, this::acknowledge, this::reportCopying);
         } catch (MigrationException e) {
             String locked = "\nThe cluster refuses writes until you switch over or send it IMPORT END.";
-            throw hasBegun ? new MigrationException(e.exitCode, e.getMessage() + locked) : e;
-        } finally {
-            watcher.interrupt();
+            throw run.mayHaveBegun() ? new MigrationException(e.exitCode, e.getMessage() + locked) : e;
         }
-        if (position == null) {
+        if (!hasAllDumps) {
             throw new MigrationException("another client has sent IMPORT END before the copy was complete");
         }
         printer.print("the cluster accepts writes now, and no longer follows " + source);
     }
 
-    private void resume(RedisImportStatus status, SourceRedis.ReplicationInfo info) throws InterruptedException {
-        RedisReplicationPosition found = status.position();
-        if (found == null || !status.failure().isEmpty()) {
-            throw new MigrationException(
-                    MigrationException.DATA_CONFLICT,
-                    "the cluster's copy is not complete: unless another run is still copying, add --replace to"
-                            + " start again");
-        } else if (!info.sharesHistoryWith(found)) {
-            throw new MigrationException(
-                    MigrationException.DATA_CONFLICT,
-                    "the cluster has a copy of another Redis, or of this Redis before it restarted: add --replace to"
-                            + " delete the copy, or keep the copy with the command IMPORT END");
+    private static void requireOneDatabase(SourceRedis server) {
+        List<String> others = server.otherDatabases();
+        if (!others.isEmpty()) {
+            throw new MigrationException(server + " has keys in " + String.join(", ", others) + ", but a cluster with shards has"
+                    + " only database 0: move or delete those keys, or use a cluster without shards");
         }
-        position = run.resume(status).position();
-        hasBegun = true;
     }
 
-    private void copy(MigrationBatchQueue batches, RedisReplicationReader replica) throws InterruptedException {
-        while (true) {
-            List<CommandBatch> next = Objects.requireNonNull(batches.take(POLL_INTERVAL_MILLIS));
-            if (!hasBegun && !next.isEmpty()) { // The import begins only after the source has started to send data.
-                run.begin(existingData);
-                hasBegun = true;
+    private void resume(List<RedisImportStatus> statuses) throws InterruptedException {
+        List<SourceRedis.ReplicationInfo> infos = source.servers().stream().map(SourceRedis::info).toList();
+        for (RedisImportStatus status : statuses) {
+            MigrationPosition found = status.position();
+            if (!status.isImporting()) {
+                throw new MigrationException(
+                        MigrationException.DATA_CONFLICT,
+                        "only some shards are being filled: complete an interrupted switch by running it again, or add"
+                                + " --replace to start again");
+            } else if (found == null || !status.failure().isEmpty()) {
+                throw new MigrationException(
+                        MigrationException.DATA_CONFLICT,
+                        "the cluster's copy is not complete: unless another run is still copying, add --replace to"
+                                + " start again");
             }
-            if (hasBegun && !run.apply(next)) {
-                return;
-            } else if (next.isEmpty()) {
-                continue;
+            source.requireLayoutOf(found);
+            for (int master = 0; master < infos.size(); master++) {
+                if (!infos.get(master).sharesHistoryWith(found.sources().get(master))) {
+                    throw new MigrationException(
+                            MigrationException.DATA_CONFLICT,
+                            "the cluster has a copy of another Redis than " + source.servers().get(master) + ", or has writes"
+                                    + " that this Redis lost in a restart or failover: add --replace to delete the copy, or"
+                                    + " keep the copy with the command IMPORT END");
+                }
             }
-            RedisReplicationPosition reached = next.get(next.size() - 1).position();
-            if (reached == null) {
-                printer.progress("copying: " + MigrationProgressPrinter.count(replica.keys(), "key"));
-                continue;
-            } else if (position == null) {
-                printer.print("copied " + MigrationProgressPrinter.count(replica.keys(), "key"));
-            }
-            position = reached;
-            replica.applied(reached.offset());
         }
+        run.resume(statuses);
+        hasAllDumps = true;
+    }
+
+    /** Creates a reader that starts at the position of the group that is furthest behind. */
+    private RedisReplicationReader reader(int master) {
+        SourceRedis server = source.servers().get(master);
+        boolean isOneOfSeveral = source.servers().size() > 1;
+        CommandSplitter splitter =
+                new CommandSplitter(commands, groups.size() - 1, isOneOfSeveral ? slot -> source.requireSlot(master, slot) : null,
+                        ". The copy can't go on; --replace copies everything again");
+        RedisReplicationReader.CommandOutput output = (received, after) -> {
+            List<DatabaseCommand> kept = new ArrayList<>();
+            for (DatabaseCommand each : received) {
+                if (SLOT_COMMANDS.contains(each.command().name())) {
+                    throw SourceMasters.movesSlots(server + " has sent '" + each.command().name() + "'");
+                } else if (master == 0 || !each.command().name().equals("function")) { // All masters have the same functions.
+                    kept.add(each);
+                }
+            }
+            run.add(master, splitter.split(kept), after);
+        };
+        return new RedisReplicationReader(server.server(), run.applied(master), existingData, output, printer);
+    }
+
+    private synchronized void acknowledge() {
+        for (int master = 0; master < readers.size(); master++) {
+            RedisReplicationPosition reached = run.applied(master);
+            if (reached == null) {
+                return;
+            }
+            readers.get(master).applied(reached.offset());
+        }
+        if (!hasAllDumps) {
+            hasAllDumps = true;
+            printer.print("copied " + count(keys(), "key"));
+        }
+    }
+
+    private void reportCopying() {
+        if (!hasAllDumps && run.mayHaveBegun()) {
+            printer.progress("copying: " + count(keys(), "key"));
+        }
+    }
+
+    private long keys() {
+        return readers.stream().mapToLong(RedisReplicationReader::keys).sum();
     }
 
     /**
-     * Reports the replication lag. The cluster is up to date when it has reached the source's offset from the previous
-     * poll.
+     * Watches the source's slots, and reports the replication lag. The cluster is up to date when it has reached the source's
+     * offsets from the previous poll.
      */
-    private void reportLag() {
+    private void watch() throws InterruptedException {
         boolean wasUpToDate = false;
         while (true) {
-            long goal = offsetOfSource();
-            try {
-                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
-            } catch (InterruptedException e) {
-                return;
+            source.watch();
+            long[] goals = source.servers().stream().mapToLong(LiveRedisImporter::offsetOf).toArray();
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+            boolean isKnown = hasAllDumps;
+            long behind = 0;
+            for (int master = 0; master < goals.length; master++) {
+                RedisReplicationPosition reached = run.applied(master);
+                isKnown &= goals[master] >= 0;
+                behind += reached == null ? 0 : Math.max(0, goals[master] - reached.offset());
             }
-            RedisReplicationPosition reached = position;
-            boolean isUpToDate = reached != null && goal >= 0 && reached.offset() >= goal;
+            boolean isUpToDate = isKnown && behind == 0;
             if (isUpToDate && !wasUpToDate) {
                 printer.print("up to date. To switch over, leave this running, and run the same command with --switch"
                         + " (and without --replace)");
-            } else if (reached != null && reached.offset() < goal) {
-                String line = "behind by " + MigrationProgressPrinter.count(goal - reached.offset(), "byte");
-                if (wasUpToDate) {
-                    printer.print(line);
-                } else {
-                    printer.progress(line);
-                }
+            } else if (behind > 0 && wasUpToDate) {
+                printer.print("behind by " + count(behind, "byte"));
+            } else if (behind > 0) {
+                printer.progress("behind by " + count(behind, "byte"));
             }
             wasUpToDate = isUpToDate;
         }
     }
 
     /**
-     * Returns the replication offset of the source, or -1 if the source does not answer. The {@link RedisReplicationReader} reports
+     * Returns the replication offset of a server, or -1 if the server does not answer. The {@link RedisReplicationReader} reports
      * that failure.
      */
-    private long offsetOfSource() {
+    private static long offsetOf(SourceRedis server) {
         try {
-            return source.info().offset();
+            return server.info().offset();
         } catch (MigrationException e) {
             return -1;
         }

@@ -6,10 +6,12 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded queue of command batches between the thread that reads the source and the thread that sends to the cluster.
+ * A bounded queue of command batches between the threads that read the sources and the thread that sends to one group.
  * Commands that arrive during a send form the next batches, and the reader blocks while the queue is full.
  */
 final class MigrationBatchQueue {
@@ -30,26 +32,49 @@ final class MigrationBatchQueue {
      * @param position the replication position of the source after these commands; null in the middle of a dump
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record CommandBatch(byte[] commands, @Nullable RedisReplicationPosition position) {}
+    record CommandBatch(byte[] commands, @Nullable MigrationPosition position) {}
 
     private final List<CommandBatch> full = new ArrayList<>();
     private ByteArrayOutputStream open = new ByteArrayOutputStream();
     private boolean isOpen;
     private int database;
-    private @Nullable RedisReplicationPosition position;
+    private final String layout;
+    private final int sources;
+    /** The position of each source whose dump is complete, after the last queued command. */
+    private final SortedMap<Integer, RedisReplicationPosition> positions = new TreeMap<>();
+
     private long queuedBytes;
 
     private boolean isComplete;
     private @Nullable MigrationException failure;
 
+    /** Creates a queue for a copy of the given number of sources, with their {@link SourceMasters#layout}. */
+    MigrationBatchQueue(String layout, int sources) {
+        this.layout = layout;
+        this.sources = sources;
+    }
+
+    /** Skips all commands up to a position, because the group has already applied them. */
+    synchronized void resumeFrom(MigrationPosition applied) {
+        for (int source = 0; source < sources; source++) {
+            positions.put(source, applied.sources().get(source));
+        }
+    }
+
     /**
      * Adds commands that must stay together in one batch. The list may be empty if only the replication position
      * advances.
+     *
+     * @param after the position of the source after the commands; null for a file, and in the middle of a dump
      */
-    synchronized void add(List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after)
+    synchronized void add(int source, List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after)
             throws InterruptedIOException {
+        RedisReplicationPosition before = positions.get(source);
+        if (after != null && before != null && after.offset() <= before.offset()) {
+            return;
+        }
         try {
-            while (queuedBytes >= MAX_QUEUED_BYTES) {
+            while (queuedBytes >= MAX_QUEUED_BYTES || isComplete) { // After one reader has failed, the others wait.
                 wait();
             }
         } catch (InterruptedException e) {
@@ -62,7 +87,9 @@ final class MigrationBatchQueue {
             }
             write(each.command());
         }
-        position = after;
+        if (after != null) {
+            positions.put(source, after);
+        }
         isOpen = true;
         if (open.size() >= BATCH_BYTES) {
             seal();
@@ -78,15 +105,19 @@ final class MigrationBatchQueue {
     }
 
     private void seal() {
-        full.add(new CommandBatch(open.toByteArray(), position));
+        full.add(new CommandBatch(
+                open.toByteArray(),
+                positions.size() < sources ? null : new MigrationPosition(layout, List.copyOf(positions.values()))));
         open = new ByteArrayOutputStream();
         isOpen = false;
     }
 
     /** Marks the end of the input, either because everything was read or because the reader failed. */
     synchronized void end(@Nullable MigrationException reason) {
+        if (!isComplete) {
+            failure = reason;
+        }
         isComplete = true;
-        failure = reason;
         notifyAll();
     }
 
@@ -114,31 +145,5 @@ final class MigrationBatchQueue {
         queuedBytes = 0;
         notifyAll();
         return taken;
-    }
-
-    /** Reads commands from a source and adds them to the queue. */
-    interface CommandProducer {
-        void read() throws Exception;
-    }
-
-    /** Starts a thread that fills the queue from the given producer. */
-    void startProducer(CommandProducer reader) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        reader.read();
-                        end(null);
-                    } catch (MigrationException e) {
-                        end(e);
-                    } catch (OutOfMemoryError e) {
-                        end(new MigrationException(
-                                "a value is too large for this program's memory: set HUCK_JVM=-Xmx4g, or more"));
-                    } catch (Exception | Error e) {
-                        end(new MigrationException(MigrationException.reason(e)));
-                    }
-                },
-                "reader");
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -1,9 +1,12 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.raft.api.CommandTable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -13,7 +16,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of {@code bin/clone import} and {@code bin/clone follow}. */
+/** The command line of {@code bin/clone import}, {@code follow} and {@code export}. */
 public final class MigrationCli {
     private static final int HUCK_PORT = 7481;
     private static final int REDIS_PORT = 6379;
@@ -21,11 +24,12 @@ public final class MigrationCli {
     private MigrationCli() {}
 
     /**
-     * Runs {@code import} or {@code follow}, and exits the process.
+     * Runs {@code import}, {@code follow} or {@code export}, and exits the process.
      *
-     * @param arguments {@code import} or {@code follow}, followed by the options that {@code --help} lists
+     * @param arguments the program's name, followed by the options that {@code --help} lists
+     * @param commands creates the table of the clone's commands
      */
-    public static void main(String[] arguments) throws InterruptedException {
+    public static void execute(String[] arguments, Supplier<CommandTable> commands) throws InterruptedException {
         // Logging is disabled because the replication library logs each step of its handshake, including a hash of the
         // password.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
@@ -37,7 +41,8 @@ public final class MigrationCli {
                     Arrays.stream(arguments)
                             .skip(1)
                             .map(MigrationCli::resolveHiddenArgument)
-                            .toArray(String[]::new));
+                            .toArray(String[]::new),
+                    commands);
             System.exit(0);
         } catch (ParameterException e) {
             fail(program, MigrationException.USAGE, e.getMessage() + "; see " + program + " --help");
@@ -61,9 +66,10 @@ public final class MigrationCli {
         System.exit(exitCode);
     }
 
-    private static void run(String program, String[] arguments) throws InterruptedException {
+    private static void run(String program, String[] arguments, Supplier<CommandTable> commands) throws InterruptedException {
         boolean follows = program.equals("follow");
-        CommandLine line = new CommandLine(follows ? follow() : importing()).setExpandAtFiles(false);
+        boolean exports = program.equals("export");
+        CommandLine line = new CommandLine(follows ? follow() : exports ? export() : importing()).setExpandAtFiles(false);
         ParseResult given = line.parseArgs(arguments);
         if (given.isUsageHelpRequested()) {
             line.setUsageHelpWidth(110).usage(System.out);
@@ -76,29 +82,33 @@ public final class MigrationCli {
             throw new MigrationException(MigrationException.USAGE, String.join(" and ", modes) + " exclude each other");
         }
         MigrationProgressPrinter printer = new MigrationProgressPrinter(System.out);
-        MigrationTargetClient cluster = new MigrationTargetClient(nodes(given), printer::print);
+        MigrationTargetClient cluster = new MigrationTargetClient(nodes(given, exports ? "from" : "to"), printer::print);
         ExistingDataPolicy existingData = modes.contains("--replace")
                 ? ExistingDataPolicy.REPLACE
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
-        String from = given.matchedPositionalValue(0, "");
-        if (!follows) {
-            new RedisFileImporter(RedisDataFiles.at(Path.of(from)), existingData, cluster, printer).run();
+        String[] names = given.matchedPositionalValue(0, new String[0]);
+        if (exports) {
+            DumpExporter.export(cluster.withShards(), Path.of(names[0]), printer);
+            return;
+        } else if (!follows) {
+            List<RedisDataFiles> files = Arrays.stream(names).map(Path::of).map(RedisDataFiles::at).toList();
+            new RedisFileImporter(files, existingData, cluster.withShards(), commands, printer).run();
             return;
         }
-        SourceRedis source =
-                new SourceRedis(ServerEndpoint.parse(from, REDIS_PORT, secret("FROM"), certificates(given, "--from")));
+        SourceMasters source = SourceMasters.find(
+                new SourceRedis(ServerEndpoint.parse(names[0], REDIS_PORT, secret("FROM"), certificates(given, "--from"))));
         if (modes.contains("--switch")) {
-            new MigrationSwitchover(source, cluster, printer).run();
+            new MigrationSwitchover(source, cluster.withShards(), printer).run();
         } else if (modes.contains("--finish")) {
-            new MigrationSwitchover(source, cluster, printer).finish();
+            new MigrationSwitchover(source, cluster.withShards(), printer).finish();
         } else {
-            new LiveRedisImporter(source, existingData, new RedisImportSession(cluster), printer).run();
+            new LiveRedisImporter(source, existingData, cluster.withShards(), commands, printer).run();
         }
     }
 
-    private static List<ServerEndpoint> nodes(ParseResult given) {
-        return Arrays.stream(given.matchedOptionValue("--to", new String[] {"127.0.0.1"}))
-                .map(node -> ServerEndpoint.parse(node, HUCK_PORT, secret("TO"), certificates(given, "--to")))
+    private static List<ServerEndpoint> nodes(ParseResult given, String side) {
+        return Arrays.stream(given.matchedOptionValue("--" + side, new String[] {"127.0.0.1"}))
+                .map(node -> ServerEndpoint.parse(node, HUCK_PORT, secret(side.toUpperCase(Locale.ROOT)), certificates(given, "--" + side)))
                 .toList();
     }
 
@@ -120,9 +130,11 @@ public final class MigrationCli {
         CommandSpec spec = common(
                 "import",
                 "FILE",
-                "a dump or an append-only file of Redis or Valkey, or a folder of append-only files with their manifest",
+                "a dump or an append-only file of Redis or Valkey, or a folder of append-only files with their manifest;"
+                        + " for a Redis Cluster or an export, one for each master or shard",
                 "Copies saved data into a running cluster: all databases, times to live and functions. The whole file is"
                         + " checked first. While it is copied, the cluster refuses other writes.");
+        target(spec);
         flag(spec, "--merge", "add to the cluster's data; keys and libraries of the same names are replaced");
         return spec;
     }
@@ -131,9 +143,11 @@ public final class MigrationCli {
         CommandSpec spec = common(
                 "follow",
                 "URL",
-                "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD",
+                "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD."
+                        + " For a Redis Cluster, any of its nodes",
                 "Copies a running Redis or Valkey into a running cluster, and keeps the copy up to date. Until the switch,"
                         + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped.");
+        target(spec);
         tls(spec, "--from", "the source");
         flag(
                 spec,
@@ -141,6 +155,17 @@ public final class MigrationCli {
                 "while another follow runs: make the source refuse writes, copy its last write, and let the cluster"
                         + " accept writes");
         flag(spec, "--finish", "like --switch, but for a source whose writes you have stopped yourself");
+        return spec;
+    }
+
+    private static CommandSpec export() {
+        CommandSpec spec = common(
+                "export",
+                "FOLDER",
+                "the folder for the dumps, which is created if necessary",
+                "Saves a dump of each shard, or the one dump of a cluster without shards. The shards are saved one after"
+                        + " another, so stop the writes first if the dumps have to show the same moment.");
+        cluster(spec, "--from", "HUCK_FROM_PASSWORD");
         return spec;
     }
 
@@ -152,9 +177,10 @@ public final class MigrationCli {
                 .sortOptions(false)
                 .footer("", "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster already has data.");
         spec.addPositional(PositionalParamSpec.builder()
-                .index("0")
+                .index(name.equals("import") ? "0..*" : "0")
+                .arity(name.equals("import") ? "1..*" : "1")
                 .required(true)
-                .type(String.class)
+                .type(String[].class)
                 .paramLabel(label)
                 .description(what)
                 .build());
@@ -162,17 +188,24 @@ public final class MigrationCli {
                 .usageHelp(true)
                 .description("show this help")
                 .build());
-        spec.addOption(OptionSpec.builder("--to")
+        return spec;
+    }
+
+    private static void target(CommandSpec spec) {
+        cluster(spec, "--to", "HUCK_TO_PASSWORD");
+        flag(spec, "--replace", "delete all the cluster's keys and functions first");
+    }
+
+    private static void cluster(CommandSpec spec, String side, String passwordVariable) {
+        spec.addOption(OptionSpec.builder(side)
                 .type(String[].class)
                 .arity("1")
                 .paramLabel("NODE")
                 .description("a node of the cluster, as host:port or URL; 127.0.0.1:" + HUCK_PORT
                         + " if not given. The other"
-                        + " nodes are discovered from it. The password may be in HUCK_TO_PASSWORD")
+                        + " nodes are discovered from it. The password may be in " + passwordVariable)
                 .build());
-        tls(spec, "--to", "the cluster");
-        flag(spec, "--replace", "delete all the cluster's keys and functions first");
-        return spec;
+        tls(spec, side, "the cluster");
     }
 
     private static void tls(CommandSpec spec, String side, String whose) {

@@ -1,20 +1,26 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HostPort;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for the cluster that receives the imported data. It connects to one node, and fails over to another node
+ * A client for one group of the cluster whose data is imported or exported. It connects to one node, and fails over to another node
  * after an error.
  */
 final class MigrationTargetClient {
@@ -27,11 +33,12 @@ final class MigrationTargetClient {
 
     /** Error codes that may disappear after a delay or at another node. */
     private static final Set<String> TRANSIENT_ERRORS =
-            Set.of("TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "UNKNOWN", "MACHINE", "OOM", "STALE");
+            Set.of("TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "UNKNOWN", "MACHINE", "OOM", "STALE", "LOADING", "NOREPLICA");
 
     /** The known nodes. The first node is the current one. */
     private final Deque<ServerEndpoint> nodes;
 
+    private final String group;
     private final Consumer<String> report;
     private @Nullable RespConnection connection;
     private boolean wasReached;
@@ -43,8 +50,45 @@ final class MigrationTargetClient {
     }
 
     MigrationTargetClient(List<ServerEndpoint> nodes, Consumer<String> report) {
+        this(nodes, Groups.DEFAULT, report);
+    }
+
+    private MigrationTargetClient(Collection<ServerEndpoint> nodes, String group, Consumer<String> report) {
         this.nodes = new ArrayDeque<>(nodes);
+        this.group = group;
         this.report = report;
+    }
+
+    /** Returns this client of the default group, followed by a client for each shard, if the cluster has shards. */
+    List<MigrationTargetClient> withShards() throws InterruptedException {
+        // A user without the permission for INFO can still use a cluster without shards; one with shards refuses that user.
+        Result info = retry(() -> {
+            Result reply = connection().call("INFO", "cluster");
+            return reply instanceof Result.Error error && error.message().startsWith("NOPERM") ? reply : checked(reply);
+        });
+        Matcher shards = Pattern.compile("(?m)^shards:(\\d+)").matcher(info.isError() ? "" : info.asString());
+        int count = shards.find() ? Integer.parseInt(shards.group(1)) : 0;
+        List<MigrationTargetClient> clients = new ArrayList<>(List.of(this));
+        for (int shard = 0; shard < count; shard++) {
+            MigrationTargetClient client = new MigrationTargetClient(nodes, "shard-" + shard, report);
+            client.wasReached = true;
+            clients.add(client);
+        }
+        return clients;
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** Writes the group's dump to a file. The connection is closed afterwards, because it accepts no further commands. */
+    void download(Path file) throws IOException {
+        RespConnection used = connection();
+        try (used) {
+            checked(used.download(file));
+        } finally {
+            connection = null;
+        }
     }
 
     /**
@@ -60,7 +104,7 @@ final class MigrationTargetClient {
                 String why = nodes.getFirst() + ": " + MigrationException.reason(e);
                 if (!wasReached && failures >= nodes.size()) {
                     throw new MigrationException(
-                            "no node can be reached (" + why + "); start a node, or give its address with --to");
+                            "no node can be reached (" + why + "); start a node, or give its address with --to (export: --from)");
                 } else if (System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
                     throw new MigrationException("the cluster has accepted no request for " + RETRY_TIMEOUT.toMinutes()
                             + " minutes (" + why + ")");
@@ -99,6 +143,9 @@ final class MigrationTargetClient {
             if (!wasReached) {
                 addMembers(connection.call("RAFTPEERS"));
                 wasReached = true;
+            }
+            if (!group.equals(Groups.DEFAULT)) {
+                call("RAFT", "GROUP", "USE", group);
             }
             maxCommand = 0;
         }
@@ -152,17 +199,22 @@ final class MigrationTargetClient {
     List<Result> call(List<Command> commands) throws IOException {
         List<Result> replies = connection().call(commands);
         for (Result reply : replies) {
-            if (reply instanceof Result.Error error) {
-                String code = error.message().split(" ", 2)[0];
-                if (TRANSIENT_ERRORS.contains(code)) {
-                    throw new IOException(error.message());
-                }
-                throw new MigrationException(
-                        code.equals("INUSE") ? MigrationException.DATA_CONFLICT : MigrationException.FAILED,
-                        nodes.getFirst() + " answers: " + error.message()
-                                + (code.equals("NOAUTH") ? " Give the password in --to, or in HUCK_TO_PASSWORD." : ""));
-            }
+            checked(reply);
         }
         return replies;
+    }
+
+    private Result checked(Result reply) throws IOException {
+        if (reply instanceof Result.Error error) {
+            String code = error.message().split(" ", 2)[0];
+            if (TRANSIENT_ERRORS.contains(code)) {
+                throw new IOException(error.message());
+            }
+            throw new MigrationException(
+                    code.equals("INUSE") ? MigrationException.DATA_CONFLICT : MigrationException.FAILED,
+                    nodes.getFirst() + " answers: " + error.message()
+                            + (code.equals("NOAUTH") ? " Give the password in the node's URL, or in HUCK_TO_PASSWORD (export: HUCK_FROM_PASSWORD)." : ""));
+        }
+        return reply;
     }
 }

@@ -2,87 +2,131 @@ package dev.huck.example.clone.migrate;
 
 import static dev.huck.example.clone.migrate.MigrationProgressPrinter.count;
 
-import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
+import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.migrate.RdbToCommands.CommandSink;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
-/** {@code bin/clone import}: copies an RDB file or append-only files into a cluster. */
+/** {@code bin/clone import}: copies the RDB file or append-only files of one or several servers into a cluster. */
 final class RedisFileImporter {
-    private final RedisDataFiles files;
+    private final List<RedisDataFiles> sources;
     private final ExistingDataPolicy existingData;
-    private final MigrationTargetClient cluster;
-    private final RedisImportSession run;
+    private final List<MigrationTargetClient> groups;
+    private final Supplier<CommandTable> commands;
     private final MigrationProgressPrinter printer;
     private final long now = System.currentTimeMillis();
 
+    /** The numbers of keys, of expired keys and of further commands in the files. */
+    private record Contents(long keys, long expired, long commands) {}
+
     RedisFileImporter(
-            RedisDataFiles files,
+            List<RedisDataFiles> sources,
             ExistingDataPolicy existingData,
-            MigrationTargetClient cluster,
+            List<MigrationTargetClient> groups,
+            Supplier<CommandTable> commands,
             MigrationProgressPrinter printer) {
-        this.files = files;
+        this.sources = sources;
         this.existingData = existingData;
-        this.cluster = cluster;
+        this.groups = groups;
+        this.commands = commands;
         this.printer = printer;
-        run = new RedisImportSession(cluster);
     }
 
     void run() throws InterruptedException {
-        RedisImportStatus status = run.status();
-        if (status.isImporting() && existingData != ExistingDataPolicy.REPLACE) {
+        List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
+        boolean hasData = statuses.stream().anyMatch(RedisImportStatus::hasData);
+        if (statuses.stream().anyMatch(RedisImportStatus::isImporting) && existingData != ExistingDataPolicy.REPLACE) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
                     "another import or follow has not ended: add --replace to delete its data, or keep its data"
                             + " with the command IMPORT END");
-        } else if (status.hasData() && existingData == ExistingDataPolicy.REFUSE) {
+        } else if (hasData && existingData == ExistingDataPolicy.REFUSE) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
                     "the cluster has data: add --replace to delete it, or --merge to add to it");
         }
         // All data is validated first, because the checksum is at the end and even the last key may be unsupported.
-        printer.print("checking " + files);
-        RdbToCommands dump = new RdbToCommands(existingData, now, command -> {}, printer::warn);
-        Set<String> names = new TreeSet<>();
-        AofToCommands log = new AofToCommands(each -> names.add(each.command().name()));
-        try {
-            files.read(dump, log);
-            for (String name : names) {
-                requireCommand(name);
-            }
-        } catch (MigrationException e) {
-            throw new MigrationException(e.getMessage() + "; nothing was changed");
+        Contents contents = check(now);
+        boolean hasCommands = contents.commands() > 0;
+        if (hasCommands && contents.expired() > 0 && (groups.size() > 1 || sources.size() > 1)) {
+            contents = check(0); // The expired keys will be copied, so they need a shard too.
         }
-        boolean hasCommands = log.commands() > 0;
         boolean mergesCommands = hasCommands && existingData == ExistingDataPolicy.MERGE;
-        if (mergesCommands && status.hasData()) {
+        if (mergesCommands && hasData) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
                     "an append-only file can't be merged, because commands such as INCR and FLUSHALL would act on the"
                             + " cluster's own keys: let Redis load it, send SAVE, and merge that dump");
-        } else if (dump.isAofBase() && !hasCommands && !files.hasManifest()) {
-            printer.warn(files + " is only the base of Redis's append-only files. For the later writes, import the"
-                    + " folder with the manifest");
         }
-        run.begin(mergesCommands ? ExistingDataPolicy.REFUSE : existingData);
+        ClusterImport run = new ClusterImport(groups, mergesCommands ? ExistingDataPolicy.REFUSE : existingData, "", 1);
         try {
+            run.begin();
             // Expired keys are copied if commands follow, because a command may extend a TTL or read such a key.
-            String copied = copy(hasCommands ? 0 : now, dump.keys() + (hasCommands ? dump.expired() : 0));
+            String copied = copy(run, hasCommands ? 0 : now, contents.keys() + (hasCommands ? contents.expired() : 0));
             run.end();
             printer.print("imported " + copied);
         } catch (MigrationException e) {
+            if (!run.mayHaveBegun()) {
+                throw e;
+            }
             throw new MigrationException(
                     e.getMessage() + "\nThe import is not complete. Run it again with --replace, or keep the"
                             + " partial data with the command IMPORT END: until then the cluster refuses writes.");
         }
     }
 
-    private void requireCommand(String name) throws InterruptedException {
+    /** Reads all files as {@link #copy} does, but sends nothing. */
+    private Contents check(long expiredBefore) throws InterruptedException {
+        Contents sum = new Contents(0, 0, 0);
+        DisjointFilesCheck disjoint = new DisjointFilesCheck();
+        for (RedisDataFiles files : sources) {
+            printer.print("checking " + files);
+            CommandSplitter splitter = splitter(slot -> disjoint.useSlot(files, slot));
+            CommandSink sink = each -> {
+                if (sources.size() > 1 && each.command().name().equals("function")) {
+                    disjoint.useFunction(files, each.command());
+                }
+                splitter.split(List.of(each));
+            };
+            RdbToCommands dump = new RdbToCommands(ExistingDataPolicy.REFUSE, expiredBefore, sink, printer::warn);
+            Set<String> names = new TreeSet<>();
+            AofToCommands log = new AofToCommands(each -> {
+                names.add(each.command().name());
+                sink.take(each);
+            });
+            try {
+                files.read(dump, log);
+                disjoint.endFile();
+                for (String name : names) {
+                    requireCommand(files, name);
+                }
+            } catch (MigrationException e) {
+                throw new MigrationException(e.getMessage() + "; nothing was changed");
+            }
+            if (dump.isAofBase() && log.commands() == 0 && !files.hasManifest()) {
+                printer.warn(files + " is only the base of Redis's append-only files. For the later writes, import the"
+                        + " folder with the manifest");
+            }
+            sum = new Contents(sum.keys() + dump.keys(), sum.expired() + dump.expired(), sum.commands() + log.commands());
+        }
+        return sum;
+    }
+
+    private CommandSplitter splitter(IntConsumer usedSlots) {
+        return new CommandSplitter(commands, groups.size() - 1, sources.size() > 1 ? usedSlots : null, "");
+    }
+
+    private void requireCommand(RedisDataFiles files, String name) throws InterruptedException {
+        MigrationTargetClient cluster = groups.get(0);
         Result reply = cluster.retry(() -> cluster.call("COMMAND", "INFO", name));
         if (!(((Result.Array) reply).elements().get(0) instanceof Result.Array info)
                 || info.elements().isEmpty()) {
@@ -93,21 +137,27 @@ final class RedisFileImporter {
     }
 
     /** Copies the data without the keys that expired before the given time, and describes what was copied. */
-    private String copy(long expiredBefore, long keys) throws InterruptedException {
-        MigrationBatchQueue batches = new MigrationBatchQueue();
-        CommandSink sink = command -> batches.add(List.of(command), null);
+    private String copy(ClusterImport run, long expiredBefore, long keys) throws InterruptedException {
+        CommandSplitter splitter = splitter(slot -> {});
+        CommandSink sink = each -> run.add(0, splitter.split(List.of(sources.size() > 1 ? replacing(each) : each)), null);
         RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, sink, warning -> {});
         AofToCommands log = new AofToCommands(sink);
-        batches.startProducer(() -> files.read(dump, log));
-        for (List<CommandBatch> next = batches.take(1_000); next != null; next = batches.take(1_000)) {
-            if (!run.apply(next)) {
-                throw new MigrationException("another client has sent IMPORT END");
-            }
-            printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));
+        Runnable report =
+                () -> printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));
+        if (!run.copy(List.of(() -> sources.forEach(files -> files.read(dump, log))), () -> {}, report)) {
+            throw new MigrationException("another client has sent IMPORT END");
         }
         return count(dump.keys(), "key")
                 + replayed(log)
                 + (dump.expired() == 0 ? "" : "; left out " + count(dump.expired(), "expired key"));
+    }
+
+    /** Lets {@code FUNCTION LOAD} replace the same library of an earlier file. */
+    private static DatabaseCommand replacing(DatabaseCommand each) {
+        Command command = each.command();
+        return command.name().equals("function")
+                ? new DatabaseCommand(0, Command.of("function", "load", "replace", command.bytes(command.count() - 1)))
+                : each;
     }
 
     private static String replayed(AofToCommands log) {

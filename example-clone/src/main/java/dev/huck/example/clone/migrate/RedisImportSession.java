@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
@@ -11,11 +12,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The client side of one import run. Each batch is a numbered step, and the cluster applies only the next step of the
+ * The client side of one import run in one group. Each batch is a numbered step, and the cluster applies only the next step of the
  * current run. So resending a step after any connection failure is safe.
  */
 final class RedisImportSession {
-    /** An upper bound on the size of an {@code IMPORT STEP} command without its payload. */
+    /** An upper bound on the size of an {@code IMPORT STEP} command without its payload and its note. */
     static final int STEP_OVERHEAD_BYTES = 400;
 
     private static final int MAX_IN_FLIGHT = 16;
@@ -27,7 +28,7 @@ final class RedisImportSession {
         MERGE
     }
 
-    private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    private final String id;
     private final MigrationTargetClient cluster;
     /** The number of the last step that is known to be applied. */
     private long step;
@@ -37,12 +38,9 @@ final class RedisImportSession {
     /** The command version of the cluster when this run sent its first step; 0 until then. */
     private long commandVersion;
 
-    RedisImportSession(MigrationTargetClient cluster) {
+    RedisImportSession(MigrationTargetClient cluster, String idPrefix) {
+        this.id = idPrefix + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         this.cluster = cluster;
-    }
-
-    RedisImportStatus status() throws InterruptedException {
-        return cluster.retry(this::fetchStatus);
     }
 
     private RedisImportStatus fetchStatus() throws IOException {
@@ -116,13 +114,18 @@ final class RedisImportSession {
             commandVersion = fetchStatus().commandVersion();
         }
         boolean isOldCluster = commandVersion != 0 && commandVersion < CommandVersionGate.REDIS_7_4_VERSION;
-        int piece = cluster.maxCommand() - STEP_OVERHEAD_BYTES;
+        int maxCommand = cluster.maxCommand();
         List<Command> commands = new ArrayList<>();
         long number = step;
         for (CommandBatch batch : batches) {
             byte[] all = isOldCluster ? HashFieldExpiryDowngrade.of(batch.commands()) : batch.commands();
-            RedisReplicationPosition position = batch.position();
+            MigrationPosition position = batch.position();
             String note = position == null ? "" : position.toNote();
+            int piece = maxCommand - STEP_OVERHEAD_BYTES - note.length();
+            if (piece <= 0 || note.length() > RedisImportCommands.MAX_NOTE_BYTES) {
+                throw new MigrationException("the source has too many masters for one command: raise --max-command at the"
+                        + " nodes, or import the masters' dumps");
+            }
             number++;
             int from = 0;
             do {

@@ -2,6 +2,7 @@ package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Result;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record RedisImportStatus(
         String run,
         long step,
-        @Nullable RedisReplicationPosition position,
+        @Nullable MigrationPosition position,
         String failure,
         boolean hasData,
         long commandVersion) {
@@ -28,11 +29,24 @@ record RedisImportStatus(
         return new RedisImportStatus(
                 map.get(1).asString(),
                 map.get(3).asLong(),
-                RedisReplicationPosition.of(map.get(5).asString()),
+                MigrationPosition.of(map.get(5).asString()),
                 map.get(7).asString(),
                 map.get(9).asLong() != 0,
                 // The releases that do not report the command version have none above this one.
                 map.size() > 11 ? map.get(11).asLong() : CommandVersionGate.SCRIPTS_VERSION);
+    }
+
+    /** Returns the status of each group. */
+    static List<RedisImportStatus> of(List<MigrationTargetClient> groups) throws InterruptedException {
+        List<RedisImportStatus> all = new ArrayList<>();
+        for (MigrationTargetClient group : groups) {
+            all.add(of(group));
+        }
+        return all;
+    }
+
+    static RedisImportStatus of(MigrationTargetClient group) throws InterruptedException {
+        return of(group.retry(() -> group.call("IMPORT", "STATUS")));
     }
 
     boolean isImporting() {

@@ -18,7 +18,7 @@ record RedisReplicationPosition(String replicationId, long offset, int database)
                 : null;
     }
 
-    /** Formats the position as the note that the cluster stores with an import step. */
+    /** Formats the position as a part of a {@link MigrationPosition}. */
     String toNote() {
         return replicationId + " " + offset + " " + database;
     }

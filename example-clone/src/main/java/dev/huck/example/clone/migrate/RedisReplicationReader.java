@@ -12,14 +12,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a Redis server as its replica and puts the received commands into batches. After a disconnect it opens a
+ * Reads from a Redis server as its replica and passes the received commands on. After a disconnect it opens a
  * new {@link RedisReplicationLink}.
  */
 final class RedisReplicationReader implements RedisReplicationLink.ReplicationListener {
     private static final long PAUSE_MILLIS = 500;
 
+    /** Receives the commands. */
+    interface CommandOutput {
+        /** Takes one command or transaction, with the position after it; null in the middle of a dump. */
+        void add(List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after) throws IOException;
+    }
+
     private final ServerEndpoint source;
-    private final MigrationBatchQueue batches;
+    private final CommandOutput batches;
     private final MigrationProgressPrinter printer;
     private final RdbToCommands dump;
 
@@ -43,7 +49,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
             ServerEndpoint source,
             @Nullable RedisReplicationPosition from,
             ExistingDataPolicy existingData,
-            MigrationBatchQueue batches,
+            CommandOutput batches,
             MigrationProgressPrinter printer) {
         this.source = source;
         this.batches = batches;
@@ -94,6 +100,9 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
 
     /** Records and acknowledges that the cluster has applied everything up to an offset. Thread-safe. */
     void applied(long offset) {
+        if (offset == applied) {
+            return;
+        }
         applied = offset;
         RedisReplicationLink current = link;
         if (current != null) {
@@ -104,7 +113,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     @Override
     public void onPartialResync() {
         isDisconnected = false;
-        printer.print("resuming from the cluster's last replication offset");
+        printer.print("resuming from the cluster's last replication offset of " + source);
     }
 
     /**

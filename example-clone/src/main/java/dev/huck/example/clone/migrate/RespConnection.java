@@ -8,11 +8,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
@@ -22,6 +26,10 @@ import javax.net.ssl.SSLSocketFactory;
 final class RespConnection implements AutoCloseable {
     static final int CONNECT_MILLIS = 5_000;
     private static final int REPLY_SECONDS = 30;
+    /** A node generates the whole dump once, to learn its length, before it sends the first byte. */
+    private static final int DUMP_SECONDS = 600;
+
+    private static final int CHUNK_BYTES = 1 << 16;
     private static final int MAX_LINE_LENGTH = 1 << 16;
 
     private final Socket socket = new Socket();
@@ -91,6 +99,51 @@ final class RespConnection implements AutoCloseable {
             throw timeout.isDone() ? new IOException("no reply in " + REPLY_SECONDS + " seconds", e) : e;
         } finally {
             timeout.cancel(false);
+        }
+    }
+
+    /**
+     * Sends {@code SYNC}, and writes the dump to a file.
+     *
+     * @return the dump's length, or the server's error
+     * @throws MigrationException if the file can't be written
+     */
+    Result download(Path file) throws IOException {
+        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(DUMP_SECONDS));
+        write(Command.of("SYNC"));
+        out.flush();
+        int form = next();
+        String line = line();
+        if (form == '-') {
+            return new Result.Error(line);
+        } else if (form != '$' || !line.matches("\\d{1,18}")) {
+            throw notRespError();
+        }
+        long length = Long.parseLong(line);
+        try (OutputStream dump = Files.newOutputStream(file)) {
+            for (long left = length; left > 0; ) {
+                byte[] chunk = readChunk(left);
+                dump.write(chunk);
+                left -= chunk.length;
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(MigrationException.reason(Objects.requireNonNull(e.getCause())), e);
+        } catch (IOException e) {
+            throw new MigrationException(file + " can't be written: " + MigrationException.reason(e));
+        }
+        return new Result.Int(length);
+    }
+
+    /** Throws an unchecked exception, to tell a failed connection from a failed file. */
+    private byte[] readChunk(long maxBytes) {
+        try {
+            byte[] chunk = in.readNBytes((int) Math.min(maxBytes, CHUNK_BYTES));
+            if (chunk.length == 0) {
+                throw new EOFException();
+            }
+            return chunk;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -3,15 +3,14 @@ package dev.huck.example.clone.migrate;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An ordinary client connection to the Redis server that is being followed, to inspect and configure that server. */
 final class SourceRedis {
-    private static final int CLUSTER_SLOTS = 16_384;
-
     private final ServerEndpoint server;
     private @Nullable RespConnection connection;
 
@@ -53,68 +52,48 @@ final class SourceRedis {
     }
 
     ReplicationInfo info() {
+        return new ReplicationInfo(info("replication"));
+    }
+
+    private Map<String, String> info(String section) {
         Map<String, String> fields = new HashMap<>();
-        for (String line : call("INFO", "replication").asString().lines().toList()) {
+        for (String line : call("INFO", section).asString().lines().toList()) {
             int colon = line.indexOf(':');
             if (colon > 0) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1));
             }
         }
-        return new ReplicationInfo(fields);
+        return fields;
     }
 
-    /** Refuses a node of a Redis Cluster whose shard lacks slots, because a node replicates only its shard's keys. */
-    void requireAllSlots() {
-        if (!call("INFO", "cluster").asString().contains("cluster_enabled:1")) {
-            return;
-        }
-        String nodes;
+    /** Returns the databases other than 0 that have keys, such as {@code db1}. */
+    List<String> otherDatabases() {
+        return info("keyspace").keySet().stream().filter(name -> name.matches("db[1-9]\\d*")).sorted().toList();
+    }
+
+    boolean isClusterNode() {
+        return "1".equals(info("cluster").get("cluster_enabled"));
+    }
+
+    RedisClusterView clusterView() {
         try {
-            nodes = call("CLUSTER", "NODES").asString();
+            return RedisClusterView.parse(call("CLUSTER", "NODES").asString());
         } catch (MigrationException e) {
             throw new MigrationException(e.getMessage() + ". The source is a node of a Redis Cluster, and follow needs"
-                    + " CLUSTER NODES to check that this node has all slots");
-        }
-        int slots = slotsOfOwnShard(nodes);
-        if (slots < CLUSTER_SLOTS) {
-            throw new MigrationException(String.format(
-                    Locale.ROOT,
-                    "%s is a node of a Redis Cluster and has only %,d of the %,d slots, so the copy would lack keys: move"
-                            + " all slots to its shard, or stop the writes and import each primary's dump with --merge",
-                    server,
-                    slots,
-                    CLUSTER_SLOTS));
+                    + " CLUSTER NODES to find the masters and their slots");
         }
     }
 
-    /**
-     * Counts the slots of the answering node, or of its primary, in a reply to {@code CLUSTER NODES}. A slot that is
-     * migrating away does not count. A line has the ID, the address, the flags, the primary's ID, four more fields, and
-     * then the slots.
-     */
-    static int slotsOfOwnShard(String clusterNodes) {
-        List<List<String>> nodes = clusterNodes
-                .lines()
-                .map(line -> List.of(line.split(" ", -1)))
-                .filter(node -> node.size() >= 8)
-                .toList();
-        List<String> primary = nodes.stream()
-                .filter(node -> node.get(2).contains("myself"))
-                .map(node -> node.get(node.get(3).equals("-") ? 0 : 3))
-                .toList();
-        return nodes.stream()
-                .filter(node -> primary.contains(node.get(0)))
-                .flatMap(node -> node.stream().skip(8))
-                .mapToInt(SourceRedis::slotCount)
-                .sum();
-    }
-
-    private static int slotCount(String range) {
-        if (range.startsWith("[")) {
-            return range.contains("->-") ? -1 : 0;
+    /** Returns the source code of each function library. Redis before 7.0 has none. */
+    Set<String> libraries() {
+        Set<String> libraries = new HashSet<>();
+        if (!info("server").getOrDefault("redis_version", "").matches("[1-6]\\..*")) {
+            for (Result library : ((Result.Array) call("FUNCTION", "LIST", "WITHCODE")).elements()) {
+                List<Result> fields = ((Result.Array) library).elements();
+                libraries.add(fields.get(fields.size() - 1).asString());
+            }
         }
-        String[] ends = range.split("-", -1);
-        return Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
+        return libraries;
     }
 
     String setting(String name) {

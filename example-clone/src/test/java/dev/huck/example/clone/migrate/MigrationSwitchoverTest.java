@@ -112,8 +112,8 @@ class MigrationSwitchoverTest {
                 ServerSocket node = listen(this::node)) {
             MigrationTargetClient cluster = new MigrationTargetClient(List.of(at(node)), line -> {});
             new MigrationSwitchover(
-                            new SourceRedis(at(source)),
-                            cluster,
+                            SourceMasters.find(new SourceRedis(at(source))),
+                            List.of(cluster),
                             new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)))
                     .run();
         }

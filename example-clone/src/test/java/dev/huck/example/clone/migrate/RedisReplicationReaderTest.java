@@ -12,12 +12,12 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RedisReplicationReaderTest {
-    private final MigrationBatchQueue batches = new MigrationBatchQueue();
+    private final MigrationBatchQueue batches = new MigrationBatchQueue("", 1);
     private final RedisReplicationReader replica = new RedisReplicationReader(
             new ServerEndpoint("127.0.0.1", 1, null, null, null),
             null,
             ExistingDataPolicy.REFUSE,
-            batches,
+            (commands, after) -> batches.add(0, commands, after),
             new MigrationProgressPrinter(System.out));
 
     private List<CommandBatch> take() throws InterruptedException {
@@ -35,7 +35,7 @@ class RedisReplicationReaderTest {
         replica.command(Command.of("EXEC"), "id", 5);
         List<CommandBatch> taken = take();
         assertEquals(1, taken.size());
-        assertEquals(new RedisReplicationPosition("id", 5, 5), taken.get(0).position());
+        assertEquals(MigrationPosition.of("id 5 5"), taken.get(0).position());
         List<String> commands = new ArrayList<>();
         for (ByteBuffer in = ByteBuffer.wrap(taken.get(0).commands()); in.hasRemaining(); ) {
             Command command = Command.decode(in);

@@ -4,20 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.internal.HostPort;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SourceRedisTest {
     @Test
-    void shardHasTheSlotsOfItsPrimaryExceptThoseThatAreMigrating() {
+    void clusterViewHasTheMastersWithSlotsInTheOrderOfTheirSlots() {
         String nodes =
                 """
-                a h:1@2 %smaster - 0 0 1 connected 0-9 20 [5->-b] [30-<-b]
-                b h:3@4 %smaster - 0 0 2 connected 10-19 21-16383
-                c h:5@6 %sslave b 0 0 2 connected
+                b ::1:3@4,name master - 0 0 2 connected 10-19 21-16383
+                a :1@2 myself,master - 0 0 1 connected 0-9 20%s
+                c h:5@6 slave b 0 0 2 connected
                 """;
-        assertEquals(10, SourceRedis.slotsOfOwnShard(nodes.formatted("myself,", "", "")));
-        assertEquals(16_373, SourceRedis.slotsOfOwnShard(nodes.formatted("", "", "myself,")));
+        RedisClusterView view = RedisClusterView.parse(nodes.formatted(""));
+        assertEquals(List.of(11, 16_373), view.slots().stream().map(BitSet::cardinality).toList());
+        assertEquals(new HostPort("::1", 3), view.masters().get(1).address());
+        assertEquals("name", view.masters().get(1).hostname());
+        assertEquals("a", view.ownMaster());
+        assertFalse(view.isMovingSlots());
+        assertTrue(RedisClusterView.parse(nodes.formatted(" [5->-b]")).isMovingSlots());
+        assertTrue(RedisClusterView.parse(nodes.formatted(" [30-<-b]")).isMovingSlots());
     }
 
     @Test

@@ -14,6 +14,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ByteConnection;
@@ -62,7 +64,7 @@ public final class RdbSyncCommand {
 
     public static void declare(CommandTable.Builder table) {
         table.group("server");
-        table.takeover("sync", arity(0), (caller, command, connection) -> start(connection), spec -> CommandSpec.of(
+        table.takeover("sync", arity(0), (caller, command, connection) -> start(connection, caller.group()), spec -> CommandSpec.of(
                         "sync", arity(0), "admin", "noscript", "no_multi", "no_async_loading")
                 .help("Sends a dump of all data, for redis-cli --rdb. No changes follow it."));
         table.local("replconf", atLeast(0), RdbSyncCommand::replconf, spec -> spec.flags(
@@ -118,8 +120,15 @@ public final class RdbSyncCommand {
         return new CapturedDump(database.capture(), scripts.capture().libraries());
     }
 
-    private static ByteHandler start(ByteConnection connection) {
+    private static ByteHandler start(ByteConnection connection, String group) {
         RdbDownloadStream download = new RdbDownloadStream(connection);
+        Node replica = group.equals(Groups.DEFAULT)
+                ? connection.node()
+                : connection.node().groups().replica(group).orElse(null);
+        if (replica == null) {
+            download.refuse("NOREPLICA this node has no replica of '" + group + "': ask a node that RAFT GROUP STATUS names");
+            return download;
+        }
         if (!RUNNING.tryAcquire()) {
             download.refuse("BUSY this node is sending " + MAX_CONCURRENT_DUMPS + " dumps already");
             return download;
@@ -127,7 +136,7 @@ public final class RdbSyncCommand {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        send(connection, download);
+                        send(replica, download);
                     } catch (IOException | UncheckedIOException e) {
                         // The client has disconnected or stopped reading. It has received the dump's length, so it can
                         // detect the truncated dump.
@@ -142,11 +151,11 @@ public final class RdbSyncCommand {
         return download;
     }
 
-    private static void send(ByteConnection connection, RdbDownloadStream download) throws IOException {
+    private static void send(Node replica, RdbDownloadStream download) throws IOException {
         String name = UUID.randomUUID().toString();
         CompletableFuture<CapturedDump> ticket = new CompletableFuture<>();
         PENDING_CAPTURES.put(name, ticket);
-        try (Client client = connection.node().client()) {
+        try (Client client = replica.client()) {
             if (client.send(CAPTURE_COMMAND, name).toCompletableFuture().join() instanceof Result.Error error) {
                 download.refuse(error.message());
             } else {

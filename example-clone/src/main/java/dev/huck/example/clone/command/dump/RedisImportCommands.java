@@ -24,6 +24,15 @@ import java.util.stream.IntStream;
  * cluster behaves like a Redis replica: it refuses other writes, and hides expired keys without removing them.
  */
 public final class RedisImportCommands {
+    /**
+     * The start of the ID of a run that imports functions into the default group of a cluster with shards. That group refuses
+     * any other run, which would bring keys.
+     */
+    public static final String SHARED_RUN_PREFIX = "shared-";
+
+    /** The maximum length of a step's note, which has a position for each master of a Redis Cluster. */
+    public static final int MAX_NOTE_BYTES = 20_000;
+
     private static final String NAME = "import";
     private static final int STATUS_FIELDS = 5;
     private static final int MAX_ARGUMENT_BYTES = 200;
@@ -105,6 +114,18 @@ public final class RedisImportCommands {
         return true;
     }
 
+    /** Whether an {@code IMPORT} command may write in the default group of a cluster with shards. */
+    public static boolean isForSharedState(Command command) {
+        return command.count() > 1
+                ? command.string(1).startsWith(SHARED_RUN_PREFIX)
+                : command.count() == 1 && command.is(0, "end");
+    }
+
+    /** Whether an {@code IMPORT} command may change more than the progress of the import. */
+    public static boolean mayChangeData(Command command) {
+        return command.is(0, "flush") || (command.count() == 7 && command.length(6) > 0);
+    }
+
     /** Whether an import is in progress. */
     public boolean isActive() {
         return progress.isActive();
@@ -152,7 +173,7 @@ public final class RedisImportCommands {
         if (length > MAX_STEP_BYTES) {
             throw new CommandException("ERR a command or transaction of more than 1 GB can't be imported");
         } else if (step.integer(2) < 1
-                || step.length(3) > MAX_ARGUMENT_BYTES
+                || step.length(3) > MAX_NOTE_BYTES
                 || offset < 0
                 || offset > length
                 || step.length(6) > length - offset) {
@@ -212,7 +233,9 @@ public final class RedisImportCommands {
             throw new CommandException("STALE this is not what the import needs next; see IMPORT STATUS");
         }
         WriteContext own = new RedisImportStepRunner.NonExpiringContext(context);
-        commands.run(own, Command.of("function", "flush"), new DiscardingReply());
+        if (!database.settings().shard().exists()) { // A shard's functions are a copy of the shared state.
+            commands.run(own, Command.of("function", "flush"), new DiscardingReply());
+        }
         commands.run(own, Command.of("flushall"), reply);
     }
 

@@ -46,8 +46,14 @@ public final class ShardRules {
                 checkTargets(command, 4, "store");
                 checkTargets(command, 4, "storedist");
             }
-            case "import", "sync", "psync" ->
-                throw new CommandException("ERR each shard has its own data: select one first, with RAFT GROUP USE shard-0");
+            case "import" -> {
+                if (command.count() > 1) {
+                    throw new CommandException("ERR this cluster has shards, and each has its own import: use bin/clone import or"
+                            + " follow, with a user who may run INFO and RAFT GROUP USE");
+                }
+            }
+            case "sync", "psync" ->
+                throw new CommandException("ERR each shard has its own data: use bin/clone export, which fetches a dump of each");
             default -> {}
         }
     }

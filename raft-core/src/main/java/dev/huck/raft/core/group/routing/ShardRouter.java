@@ -120,7 +120,10 @@ final class ShardRouter {
 
     private void routeWithoutKeys(RoutedCommand request, Command command, CommandSpec spec, ClientHandler handler) {
         boolean isScriptExists = spec.name().equals("script|exists");
-        if (sharding().isShared(command)) {
+        if (spec.name().equals("import|end") && command.count() == 1) {
+            requirePermission(handler, command);
+            multiShard.broadcast(request, command);
+        } else if (sharding().isShared(command)) {
             changeSharedState(request);
         } else if (command.name().equals("multi")) {
             requirePermission(handler, command);

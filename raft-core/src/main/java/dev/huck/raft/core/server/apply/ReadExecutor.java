@@ -195,7 +195,10 @@ final class ReadExecutor {
 
     private boolean readsKeys(QueuedClientCommand read) {
         CommandSpec spec = read.command == null ? null : state.machine().commands().spec(read.command);
-        return spec == null || spec.flags().contains("readonly") || !spec.keySpecs().isEmpty();
+        // An administrative read, such as the status of an import, is about the group itself.
+        return spec == null
+                || (spec.flags().contains("readonly") && !spec.flags().contains("admin"))
+                || !spec.keySpecs().isEmpty();
     }
 
     private void runRead(QueuedClientCommand read, ReplySink sink, @Nullable QueuedClientCommand before) {
