@@ -78,7 +78,8 @@ final class ReplicaFolders {
                     folder,
                     identity,
                     pools,
-                    node.resources().transport());
+                    node.resources().transport(),
+                    node.home().node()::status);
             toClose = environment;
             RunningReplica replica = node.engine()
                     .open(new ReplicaSetup(

@@ -1,6 +1,8 @@
 package dev.huck.raft.core.group.env;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
@@ -14,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The environment of a replica: its own folder, and shares of its node's threads and transport. */
 public final class ReplicaEnvironment implements NodeEnvironment {
@@ -28,6 +32,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     private final ReplicaIdentity identity;
     private final SharedThreadPools pools;
     private final ReplicaTransport transport;
+    private final Supplier<NodeStatus> cluster;
     private final List<SharedEventThread> threads = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean isClosed;
@@ -36,14 +41,17 @@ public final class ReplicaEnvironment implements NodeEnvironment {
      * @param node the environment of the replica's node
      * @param folder from {@link NodeEnvironment#openReplicaFolder}; closed with this environment
      * @param transport the node's transport
+     * @param cluster returns the default group's status
      */
     public ReplicaEnvironment(
             NodeEnvironment node,
             NodeEnvironment folder,
             ReplicaIdentity identity,
             SharedThreadPools pools,
-            Transport transport) {
+            Transport transport,
+            Supplier<NodeStatus> cluster) {
         this.node = node;
+        this.cluster = cluster;
         this.folder = folder;
         this.identity = identity;
         this.pools = pools;
@@ -53,6 +61,15 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     @Override
     public ReplicaIdentity replica() {
         return identity;
+    }
+
+    @Override
+    public @Nullable String addressOf(String nodeId) {
+        return cluster.get().members().stream()
+                .filter(member -> member.id().equals(nodeId))
+                .map(MemberInfo::address)
+                .findAny()
+                .orElse(null);
     }
 
     @Override

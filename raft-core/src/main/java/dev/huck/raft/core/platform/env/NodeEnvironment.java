@@ -145,6 +145,14 @@ public interface NodeEnvironment extends AutoCloseable {
         return null;
     }
 
+    /**
+     * @param nodeId the id of a node
+     * @return for a replica, that node's address according to the default group; otherwise, or if it is unknown, null
+     */
+    default @Nullable String addressOf(String nodeId) {
+        return null;
+    }
+
     /** @return the number of processors, by which thread pools are sized */
     default int processors() {
         return 1;

@@ -380,7 +380,13 @@ public final class SelfRegistration {
                 .filter(member -> member.storeId() != self.storeId())
                 .toList();
         if (!others.isEmpty()) {
-            peers.send(others.get(nextMemberIndex++ % others.size()).storeId(), announcement);
+            Member next = others.get(nextMemberIndex++ % others.size());
+            peers.send(next.storeId(), announcement);
+            // A replica has no join addresses, but its node knows where the other nodes have moved.
+            String moved = environment.addressOf(next.nodeId());
+            if (moved != null && !moved.equals(next.address())) {
+                peers.send(moved, 0, announcement);
+            }
         }
         if (joinAddresses != null) {
             joinAddresses.withNextAddress(target -> peers.send(target, 0, announcement));

@@ -265,7 +265,7 @@ public enum SimFaultKind {
     public boolean occursIn(boolean hasGroups) {
         return switch (this) {
             case GROUP_CHANGE, GROUP_REPLICA, GROUP_LAG, GROUP_FOLDER, GROUP_STALL -> hasGroups;
-            case STRANGER, RACK_CUT, OLD_COPY, NEW_ADDRESSES, MACHINE_ERROR, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
+            case STRANGER, RACK_CUT, OLD_COPY, MACHINE_ERROR, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
             default -> true;
         };
     }
