@@ -85,7 +85,7 @@ final class ReplicaFolders {
                     .open(new ReplicaSetup(
                             environment,
                             options,
-                            requireKind(identity),
+                            folder.machines(requireKind(identity)),
                             node.resources(),
                             new ReplicaContext(identity.group()),
                             unclaimedIn));

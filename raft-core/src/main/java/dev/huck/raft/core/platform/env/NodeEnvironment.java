@@ -1,6 +1,7 @@
 package dev.huck.raft.core.platform.env;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.DiscoveryProvider;
 import dev.huck.raft.api.spi.LogStore;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -203,4 +205,9 @@ public interface NodeEnvironment extends AutoCloseable {
     /** Ends the event threads and unlocks the directory. Idempotent. */
     @Override
     default void close() {}
+
+    /** Returns the supplier of the state machines of the replica in this folder. A simulator wraps them in its checks. */
+    default Supplier<? extends Machine> machines(Supplier<? extends Machine> supplier) {
+        return supplier;
+    }
 }

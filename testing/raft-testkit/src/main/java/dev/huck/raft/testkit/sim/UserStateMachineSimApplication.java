@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The application of a {@code Storm} test: a user's state machine, and clients that send the user's commands. The
  * replicas are compared with each other.
  */
-final class UserStateMachineSimApplication implements SimApplication {
+class UserStateMachineSimApplication implements SimApplication {
     private final UserStateMachineSimSetup storm;
     private final DeterminismCheck agreement;
     private final List<UserCommandSimClient> clients = new ArrayList<>();

@@ -39,7 +39,7 @@ public record UserStateMachineSimSetup(
     }
 
     /**
-     * Runs one simulation with this setup.
+     * Runs one simulation with this setup. In a run with groups, the groups are shards.
      *
      * @param trace receives a readable transcript; null for none
      */
@@ -48,8 +48,9 @@ public record UserStateMachineSimSetup(
         return new Simulation(
                         spec.without(SimFaultKind.DISK_STATE),
                         new RaftNodeFactory(),
-                        (world, profile, invariants, hosts) ->
-                                new UserStateMachineSimApplication(this, world, profile, hosts),
+                        (world, profile, invariants, hosts) -> profile.hasGroups
+                                ? new ShardedSimApplication(this, world, profile, hosts)
+                                : new UserStateMachineSimApplication(this, world, profile, hosts),
                         trace)
                 .run();
     }

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.storm;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.UserStateMachineSimSetup;
@@ -61,6 +62,7 @@ public final class Storm {
     private final int stateEvery;
     private final boolean comparesStates;
     private final Set<SimFaultKind> faults;
+    private final boolean isSharded;
 
     private Storm(
             Supplier<? extends Machine> machines,
@@ -70,7 +72,8 @@ public final class Storm {
             int count,
             int stateEvery,
             boolean comparesStates,
-            Set<SimFaultKind> faults) {
+            Set<SimFaultKind> faults,
+            boolean isSharded) {
         this.machines = machines;
         this.commands = commands;
         this.programs = programs;
@@ -79,6 +82,7 @@ public final class Storm {
         this.stateEvery = stateEvery;
         this.comparesStates = comparesStates;
         this.faults = faults;
+        this.isSharded = isSharded;
     }
 
     /**
@@ -88,7 +92,7 @@ public final class Storm {
      * @return the storm; {@link #commands} or {@link #programs} must also be called
      */
     public static Storm of(Supplier<? extends Machine> machines) {
-        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all());
+        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all(), false);
     }
 
     /**
@@ -98,7 +102,7 @@ public final class Storm {
      * @return the storm
      */
     public Storm commands(Function<? super RandomGenerator, Command> next) {
-        return new Storm(machines, next, programs, first, count, stateEvery, comparesStates, faults);
+        return new Storm(machines, next, programs, first, count, stateEvery, comparesStates, faults, isSharded);
     }
 
     /**
@@ -108,7 +112,7 @@ public final class Storm {
      * @return the storm
      */
     public Storm programs(Function<? super RandomGenerator, ? extends List<? extends StormProgram>> make) {
-        return new Storm(machines, commands, make, first, count, stateEvery, comparesStates, faults);
+        return new Storm(machines, commands, make, first, count, stateEvery, comparesStates, faults, isSharded);
     }
 
     /**
@@ -138,7 +142,7 @@ public final class Storm {
      * @return the storm
      */
     public Storm seeds(int runs) {
-        return new Storm(machines, commands, programs, first, runs, stateEvery, comparesStates, faults);
+        return new Storm(machines, commands, programs, first, runs, stateEvery, comparesStates, faults, isSharded);
     }
 
     /**
@@ -148,7 +152,7 @@ public final class Storm {
      * @return the storm
      */
     public Storm from(long seed) {
-        return new Storm(machines, commands, programs, seed, count, stateEvery, comparesStates, faults);
+        return new Storm(machines, commands, programs, seed, count, stateEvery, comparesStates, faults, isSharded);
     }
 
     /**
@@ -159,7 +163,7 @@ public final class Storm {
      * @return the storm
      */
     public Storm comparingStatesEvery(int commandsBetween) {
-        return new Storm(machines, commands, programs, first, count, commandsBetween, comparesStates, faults);
+        return new Storm(machines, commands, programs, first, count, commandsBetween, comparesStates, faults, isSharded);
     }
 
     /**
@@ -169,7 +173,24 @@ public final class Storm {
      * @return the storm
      */
     public Storm comparingResultsOnly() {
-        return new Storm(machines, commands, programs, first, count, stateEvery, false, faults);
+        return new Storm(machines, commands, programs, first, count, stateEvery, false, faults, isSharded);
+    }
+
+    /**
+     * Divides the keys among two to four {@linkplain dev.huck.raft.api.Options.Builder#shards shards}, on three to six
+     * nodes. Clients use the usual port of any node, and replicas are placed, drained and rebalanced during the other
+     * faults. The replicas of each shard are compared with each other. Reads are always linearizable.
+     *
+     * @return the storm
+     * @throws IllegalStateException if the state machine has no {@link Machine#sharding}, or has its state on disk
+     */
+    public Storm sharded() {
+        Machine sample = machines.get();
+        if (sample.sharding() == null || sample instanceof DiskState) {
+            throw new IllegalStateException(
+                    "a sharded storm needs a state machine that implements sharding() and keeps its state in the heap");
+        }
+        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, faults, true);
     }
 
     /**
@@ -183,7 +204,7 @@ public final class Storm {
         for (String kind : kinds) {
             left.remove(SimFaultKind.of(kind));
         }
-        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left);
+        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left, isSharded);
     }
 
     /**
@@ -197,7 +218,7 @@ public final class Storm {
         for (String kind : kinds) {
             left.add(SimFaultKind.of(kind));
         }
-        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left);
+        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left, isSharded);
     }
 
     /**
@@ -238,7 +259,7 @@ public final class Storm {
         };
         try {
             return new UserStateMachineSimSetup(machines, commands, start, stateEvery, comparesStates)
-                    .run(SimulationRunSpec.of(seed).withFaults(faults), trace);
+                    .run(SimulationRunSpec.of(seed).withFaults(faults).withGroups(isSharded), trace);
         } finally {
             for (StormProgram program : started) {
                 if (program instanceof ServiceCallProgram<?> calls) {

@@ -197,7 +197,13 @@ public final class UserProgramSimClient {
             } else {
                 pendingCommand = null;
                 answeredCount++;
-                checked(() -> program.received(index, command, result(reply), world.now()));
+                List<Result> elements = reply.elements().stream()
+                        .map(UserProgramSimClient::result)
+                        .toList();
+                checked(
+                        elements.isEmpty()
+                                ? () -> program.received(index, command, result(reply), world.now())
+                                : () -> program.receivedElements(index, command, elements, world.now()));
             }
         }
 

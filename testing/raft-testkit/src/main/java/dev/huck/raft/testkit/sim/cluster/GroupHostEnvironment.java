@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
@@ -14,6 +15,7 @@ import dev.huck.raft.testkit.sim.world.SimReplicaFolders;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The environment of a node that may have replicas of further groups. */
 final class GroupHostEnvironment extends SimEnvironment {
@@ -91,6 +93,11 @@ final class GroupHostEnvironment extends SimEnvironment {
                     replica.recordingThreads(cluster.ioModel(replica.run)),
                     () -> world.violated("node stays up", replica + " sets its undamaged log aside"));
             this.replica = replica;
+        }
+
+        @Override
+        public Supplier<? extends Machine> machines(Supplier<? extends Machine> supplier) {
+            return () -> cluster.application().replicaMachine(replica, supplier);
         }
 
         @Override

@@ -7,12 +7,18 @@ import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
 public interface SimApplication {
     /** Creates a state machine for a process. */
     Machine machine(SimProcess process, StateMachineFaultInjector trouble);
+
+    /** Creates a state machine for a replica of a further group. */
+    default Machine replicaMachine(SimReplica replica, Supplier<? extends Machine> ofItsKind) {
+        return ofItsKind.get();
+    }
 
     /** Changes the options of a node that starts, for example to register kinds of state machines. */
     default void configure(SimProcess process, Options.Builder options) {}

@@ -39,6 +39,15 @@ public final class SimReplica {
         return run.isAlive() ? run.core() : null;
     }
 
+    public boolean isAlive() {
+        return run.isAlive();
+    }
+
+    /** Returns the name of the replica's group. */
+    public String group() {
+        return folderName.substring(0, folderName.lastIndexOf('.'));
+    }
+
     public SimHost host() {
         return process.host();
     }

@@ -14,6 +14,7 @@ import dev.huck.raft.api.Query;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -193,6 +194,21 @@ public final class DeterminismCheckingMachine implements Machine {
     public void restore(DataInput in) throws IOException {
         position = in.readLong();
         machine.restore(in);
+    }
+
+    @Override
+    public boolean takes(Caller caller, Command command) {
+        return machine.takes(caller, command);
+    }
+
+    @Override
+    public void refused(Caller caller) {
+        machine.refused(caller);
+    }
+
+    @Override
+    public @Nullable Sharding sharding() {
+        return machine.sharding();
     }
 
     @Override

@@ -254,39 +254,32 @@ public final class SimConnection implements ClientConnection {
         return 20_000 + random.exponential(200_000);
     }
 
-    /**
-     * Collects replies until they are flushed. An array, map or set is recorded only as a placeholder, without its
-     * elements.
-     */
+    /** An array, map or set whose elements are being written. */
+    private record OpenAggregate(int size, List<SimReply> elements) {}
+
+    /** Collects replies until they are flushed. The text of an array, map or set is a placeholder. */
     private final class ReplyCollector implements ReplySink {
-        /** Number of missing elements for each open aggregate, innermost last. */
-        private final Deque<Integer> pending = new ArrayDeque<>();
+        /** The innermost aggregate is last. */
+        private final Deque<OpenAggregate> pending = new ArrayDeque<>();
 
         private void add(SimReply reply) {
-            if (pending.isEmpty()) {
+            OpenAggregate innermost = pending.peekLast();
+            if (innermost == null) {
                 written.add(reply);
-            } else {
-                ended();
+                return;
             }
-        }
-
-        /** Counts a complete element of the innermost aggregate. */
-        private void ended() {
-            while (!pending.isEmpty()) {
-                int left = pending.removeLast() - 1;
-                if (left > 0) {
-                    pending.addLast(left);
-                    return;
-                }
+            innermost.elements.add(reply);
+            if (innermost.elements.size() == innermost.size) {
+                pending.removeLast();
+                add(new SimReply("(aggregate)", false, null, innermost.elements));
             }
-            written.add(new SimReply("(aggregate)", false, null));
         }
 
         private void begin(int elements) {
             if (elements == 0) {
                 add(new SimReply("(empty)", false, null));
             } else {
-                pending.addLast(elements);
+                pending.addLast(new OpenAggregate(elements, new ArrayList<>()));
             }
         }
 

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.storm.program;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,19 @@ public interface StormProgram {
         } else {
             answered(connection, command, result instanceof Result.Nil ? null : result.asString(), nanos);
         }
+    }
+
+    /**
+     * Called when a command has been answered with an array, map or set that is not empty, for programs that need the
+     * elements. By default, it calls {@link #received} with a placeholder.
+     *
+     * @param connection the connection's number
+     * @param command the command
+     * @param elements each like the result in {@link #received}
+     * @param nanos the simulated time
+     */
+    default void receivedElements(int connection, Command command, List<Result> elements, long nanos) {
+        received(connection, command, new Result.Simple("(aggregate)"), nanos);
     }
 
     /**
