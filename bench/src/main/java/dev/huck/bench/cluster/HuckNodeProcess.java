@@ -5,15 +5,19 @@ import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RespTestClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A node of the Redis clone in its own process. It keeps its port when it is restarted. */
 public final class HuckNodeProcess implements ServerUnderTest {
     private final Path folder;
     private final boolean isSecure;
+    private final int clusterPort;
     private final NodeProcess process;
 
     /**
@@ -25,7 +29,11 @@ public final class HuckNodeProcess implements ServerUnderTest {
             throws IOException {
         this.folder = folder;
         isSecure = options.contains("--tls-cert");
+        clusterPort = options.contains("--shards") ? BenchmarkHost.freePort() : 0;
         process = launcher.node(folder, BenchmarkHost.freePort(), options).startedBy(children);
+        if (clusterPort != 0) {
+            process.withOption("--cluster-port", "" + clusterPort);
+        }
         process.launch();
     }
 
@@ -37,6 +45,33 @@ public final class HuckNodeProcess implements ServerUnderTest {
     /** Returns the node's address without {@code tls://}, as other nodes know it. */
     String plainAddress() {
         return process.address();
+    }
+
+    /** Returns the address for cluster clients, which only a node with {@code --shards} has. */
+    public String clusterAddress() {
+        return process.host() + ":" + clusterPort;
+    }
+
+    /** Opens a connection to the usual port, without TLS. */
+    public RespTestClient connect() throws IOException {
+        return new RespTestClient(process.host(), process.port(), (int) Await.TIMEOUT.toMillis());
+    }
+
+    /** Returns the CPU time of the node's live threads. Unlike that of a {@link ResourceMonitor}, it is not rounded. */
+    public long cpuNanos() throws IOException {
+        long nanos = 0;
+        try (Stream<Path> threads = Files.list(Path.of("/proc", "" + pid(), "task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    nanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+                } catch (IOException e) {
+                    if (Files.exists(thread)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+        return nanos;
     }
 
     long pid() {

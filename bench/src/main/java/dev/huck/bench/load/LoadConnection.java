@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The load generator's connection to a server, with the scheduled start times of its pending operations. */
 final class LoadConnection implements Closeable {
     private final String target;
+    private final int targetIndex;
     private final SocketChannel channel;
     private final @Nullable TlsClientChannel tls;
     private final ProtocolReplyCounter replies;
@@ -28,8 +29,10 @@ final class LoadConnection implements Closeable {
     private int first;
     private int pending;
 
-    LoadConnection(String target, int pipeline, LoadProtocol protocol, ErrorReplyCounter errors) throws IOException {
+    LoadConnection(String target, int targetIndex, int pipeline, LoadProtocol protocol, ErrorReplyCounter errors)
+            throws IOException {
         this.target = target;
+        this.targetIndex = targetIndex;
         replies = protocol.newReplyCounter(errors);
         scheduledStarts = new long[pipeline];
         out = ByteBuffer.allocateDirect(pipeline * protocol.maxRequestBytes());
@@ -90,7 +93,7 @@ final class LoadConnection implements Closeable {
     void startOperation(LoadProtocol protocol, long begin) {
         scheduledStarts[(first + pending) % scheduledStarts.length] = begin;
         pending++;
-        protocol.writeNextRequest(out);
+        protocol.forTarget(targetIndex).writeNextRequest(out);
     }
 
     /** Writes as many bytes as the socket accepts, and returns whether any remain unsent. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
@@ -53,9 +54,16 @@ public final class LoadGenerator implements AutoCloseable {
     /** Operations scheduled before this time belong to the warm-up. */
     private long measurementStart = Long.MAX_VALUE;
 
+    private int maxErrorReplies = MAX_ERROR_REPLIES;
+    private BooleanSupplier isDone = () -> false;
+
     private LoadGenerator(LoadSpec load, LongSupplier keys) throws IOException {
+        this(load, load.command().protocol(load.size(), load.pipeline(), keys));
+    }
+
+    private LoadGenerator(LoadSpec load, LoadProtocol protocol) throws IOException {
         this.load = load;
-        language = load.command().protocol(load.size(), load.pipeline(), keys);
+        language = protocol;
         pacer = new ClosedLoopPacer(connections, selector, language, false, 0);
     }
 
@@ -68,6 +76,24 @@ public final class LoadGenerator implements AutoCloseable {
     public static LoadResult run(LoadSpec load, ResourceMonitor monitor) throws IOException {
         SplittableRandom random = new SplittableRandom();
         try (LoadGenerator generator = new LoadGenerator(load, () -> random.nextLong(load.keys()))) {
+            return generator.run(monitor);
+        }
+    }
+
+    /** Runs a load whose requests come from a protocol, instead of the load's command and keys. */
+    public static LoadResult run(LoadSpec load, LoadProtocol protocol, ResourceMonitor monitor) throws IOException {
+        try (LoadGenerator generator = new LoadGenerator(load, protocol)) {
+            return generator.run(monitor);
+        }
+    }
+
+    /** Runs a load until a condition holds, at most for the load's duration. Error replies are only counted. */
+    public static LoadResult runUntil(LoadSpec load, BooleanSupplier isDone, ResourceMonitor monitor)
+            throws IOException {
+        SplittableRandom random = new SplittableRandom();
+        try (LoadGenerator generator = new LoadGenerator(load, () -> random.nextLong(load.keys()))) {
+            generator.isDone = isDone;
+            generator.maxErrorReplies = Integer.MAX_VALUE;
             return generator.run(monitor);
         }
     }
@@ -122,8 +148,9 @@ public final class LoadGenerator implements AutoCloseable {
 
     private void connect() throws IOException {
         for (int i = 0; i < load.connections(); i++) {
-            String target = load.targets().get(i % load.targets().size());
-            LoadConnection connection = new LoadConnection(target, load.pipeline(), language, errors);
+            int target = i % load.targets().size();
+            LoadConnection connection =
+                    new LoadConnection(load.targets().get(target), target, load.pipeline(), language, errors);
             connections.add(connection);
             for (byte[] greeting : language.handshakeRequests()) {
                 connection.call(greeting);
@@ -165,7 +192,7 @@ public final class LoadGenerator implements AutoCloseable {
     }
 
     private void pollUntil(long end) throws IOException {
-        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+        for (long left = end - System.nanoTime(); left > 0 && !isDone.getAsBoolean(); left = end - System.nanoTime()) {
             pollOnce(left);
         }
     }
@@ -216,7 +243,7 @@ public final class LoadGenerator implements AutoCloseable {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        errors.requireAtMost(MAX_ERROR_REPLIES);
+        errors.requireAtMost(maxErrorReplies);
     }
 
     private void ready(SelectionKey key) {

@@ -62,7 +62,11 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
             new ClusterSizeScenario(),
             new OtherBuildScenario(),
             new ManyGroupsScenario(),
-            new GroupChurnScenario());
+            new GroupChurnScenario(),
+            new ShardThroughputScenario(),
+            new ShardScriptsScenario(),
+            new ShardCapacityScenario(),
+            new ShardGrowthScenario());
 
     /** The names of all scenarios, for the {@code --help} text. */
     static final class ScenarioNames extends ArrayList<String> {

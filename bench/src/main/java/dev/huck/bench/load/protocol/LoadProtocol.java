@@ -18,4 +18,9 @@ public interface LoadProtocol {
     default List<byte[]> handshakeRequests() {
         return List.of();
     }
+
+    /** Returns the protocol that writes the requests for the load's target with this index. */
+    default LoadProtocol forTarget(int index) {
+        return this;
+    }
 }

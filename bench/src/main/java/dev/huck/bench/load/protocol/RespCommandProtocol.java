@@ -5,10 +5,10 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /** Encodes one RESP command again and again, with another key number each time. */
-final class RespCommandProtocol implements LoadProtocol {
+public final class RespCommandProtocol implements LoadProtocol {
     private static final int DIGITS = 12;
     /** The placeholder for the key number, which must occur once in a command. */
-    static final String NUMBER = "0".repeat(DIGITS);
+    public static final String NUMBER = "0".repeat(DIGITS);
 
     private static final int SCORE_DIGITS = 6;
     private static final int SCORES = 1_000_000;
@@ -21,7 +21,8 @@ final class RespCommandProtocol implements LoadProtocol {
         this.numbers = numbers;
     }
 
-    static LoadProtocol of(LongSupplier keys, String... words) {
+    /** Returns a protocol for a command in which one word contains {@link #NUMBER}. */
+    public static LoadProtocol of(LongSupplier keys, String... words) {
         return new RespCommandProtocol(new LoadRequestTemplate(RespSetGetProtocol.encode(words), DIGITS), keys);
     }
 

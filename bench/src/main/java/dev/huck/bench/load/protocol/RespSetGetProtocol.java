@@ -23,7 +23,7 @@ public final class RespSetGetProtocol implements LoadProtocol {
     public RespSetGetProtocol(LoadOperationMix mix, int size, LongSupplier keys) {
         this.mix = mix;
         this.keys = keys;
-        String key = "key:" + size + ":" + "0".repeat(DIGITS);
+        String key = key(size, 0);
         set = new LoadRequestTemplate(encode("SET", key, LoadRequestTemplate.randomLetters(size)), DIGITS);
         get = new LoadRequestTemplate(encode("GET", key), DIGITS);
     }
@@ -56,5 +56,11 @@ public final class RespSetGetProtocol implements LoadProtocol {
                     .append("\r\n");
         }
         return request.toString().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Returns the key with a number, for values of a size. */
+    public static String key(int size, long number) {
+        String digits = Long.toString(number);
+        return "key:" + size + ":" + "0".repeat(DIGITS - digits.length()) + digits;
     }
 }

@@ -61,6 +61,12 @@ public final class BenchmarkScenarioContext {
         return new BenchmarkedHuckCluster(children, launcher, nextServerFolder(), size, List.of(options));
     }
 
+    /** Starts a cluster whose nodes have this maximum heap. */
+    public BenchmarkedHuckCluster clusterWithHeap(int megabytes, int size, String... options) throws IOException {
+        return new BenchmarkedHuckCluster(
+                children, launcher.withHeap(megabytes), nextServerFolder(), size, List.of(options));
+    }
+
     /** Sets the launcher script of the build that {@link #baselineCluster} starts; null for none. */
     public BenchmarkScenarioContext withBaseline(@Nullable Path script) {
         baseline = script;

@@ -73,9 +73,18 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
         return LoadGenerator.run(spec(server, fill, seconds), server.resourceMonitor());
     }
 
+    /** Returns this load with its connections spread over several addresses. */
+    public LoadSpec spec(List<String> targets, double seconds) {
+        return spec(targets, false, seconds);
+    }
+
     private LoadSpec spec(ServerUnderTest server, boolean fill, double seconds) throws IOException {
+        return spec(List.of(server.address()), fill, seconds);
+    }
+
+    private LoadSpec spec(List<String> targets, boolean fill, double seconds) {
         return new LoadSpec(
-                List.of(server.address()),
+                targets,
                 connections,
                 pipeline,
                 LoadOperationMix.SET,
