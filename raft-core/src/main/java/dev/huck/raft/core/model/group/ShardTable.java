@@ -3,8 +3,10 @@ package dev.huck.raft.core.model.group;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The shards of a cluster, which are the groups {@code shard-0}, {@code shard-1} and so on. Immutable.
@@ -20,6 +22,9 @@ public record ShardTable(long version, List<Long> synced, int shardsPerNode, Sor
 
     private static final String PREFIX = "shard-";
 
+    /** Routing looks up a shard by its name for each command, so the names and their hash codes are kept. */
+    private static final Map<Integer, String> NAMES = new ConcurrentHashMap<>();
+
     public ShardTable {
         synced = List.copyOf(synced);
         clusterPorts = Collections.unmodifiableSortedMap(new TreeMap<>(clusterPorts));
@@ -32,7 +37,7 @@ public record ShardTable(long version, List<Long> synced, int shardsPerNode, Sor
 
     /** Returns the name of a shard's group. */
     public static String groupOf(int shard) {
-        return PREFIX + shard;
+        return NAMES.computeIfAbsent(shard, number -> PREFIX + number);
     }
 
     /** Returns the number of shards; 0 for none. */
