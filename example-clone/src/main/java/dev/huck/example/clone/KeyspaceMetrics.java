@@ -20,6 +20,9 @@ final class KeyspaceMetrics {
                 keys.add(new Metric.Sample(Map.of("db", Integer.toString(number)), (double) size, List.of()));
             }
         }
-        return List.of(new Metric("huck_keys", Metric.Type.GAUGE, "Keys, by database.", keys));
+        return List.of(
+                new Metric("huck_keys", Metric.Type.GAUGE, "Keys, by database.", keys),
+                Metric.gauge("huck_data_bytes", "The size of the data, as maxmemory counts it.", (double)
+                        database.estimatedBytes()));
     }
 }

@@ -164,10 +164,7 @@ public final class GroupMonitor {
                 values.put(prefix + "disk_bytes", usage.totalBytes());
                 values.put(prefix + "snapshot_bytes", usage.snapshotBytes());
             }
-            Long keys = sizes.keys(replica);
-            if (keys != null) {
-                values.put(prefix + "keys", keys);
-            }
+            sizes.contents(replica).forEach((name, size) -> values.put(prefix + name, size));
         }
         return values;
     }

@@ -3,6 +3,7 @@ package dev.huck.raft.core.group;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import java.io.File;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSizes {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The metric of a state machine that the status page shows as a group's number of keys. */
-    private static final String KEYS_METRIC = "huck_keys";
+    /** The metrics of a state machine that the status page shows as a group's sizes, with their names in a report. */
+    private static final Map<String, String> SIZE_METRICS = Map.of("huck_keys", "keys", "huck_data_bytes", "data_bytes");
 
     private final GroupNode node;
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
@@ -24,7 +25,7 @@ public final class ReplicaSizes {
     /** By the number of the replica. */
     private final Map<Long, DiskUsage> usage = new ConcurrentHashMap<>();
 
-    private final Map<Long, Long> keys = new ConcurrentHashMap<>();
+    private final Map<Long, Map<String, Long>> contents = new ConcurrentHashMap<>();
     private volatile long dueAt;
 
     /** The bytes of a replica's folder, and of the snapshots in it. */
@@ -40,10 +41,9 @@ public final class ReplicaSizes {
         return usage.get(replica.record().number());
     }
 
-    /** Returns null until the replica has been measured, and if its state machine counts no keys. */
-    @Nullable
-    Long keys(ReplicaReport replica) {
-        return keys.get(replica.record().number());
+    /** Returns the sizes that the replica's state machine has reported, by name; none until it has been measured. */
+    Map<String, Long> contents(ReplicaReport replica) {
+        return contents.getOrDefault(replica.record().number(), Map.of());
     }
 
     /** Starts a measurement, unless the last one is recent or has not ended. */
@@ -60,7 +60,7 @@ public final class ReplicaSizes {
     private void measure(List<ReplicaReport> replicas) {
         usage.keySet()
                 .retainAll(replicas.stream().map(each -> each.record().number()).collect(Collectors.toSet()));
-        keys.keySet().retainAll(usage.keySet());
+        contents.keySet().retainAll(usage.keySet());
         File parent = node.options().directory().resolve(ReplicaIdentity.PARENT_FOLDER).toFile();
         for (ReplicaReport replica : replicas) {
             long number = replica.record().number();
@@ -68,17 +68,20 @@ public final class ReplicaSizes {
             usage.put(number, new DiskUsage(size(folder), size(new File(folder, "snapshots"))));
             RunningReplica running = replica.running();
             if (running != null) {
-                var unused = running.node().machineMeasurements().thenAccept(metrics -> countKeys(number, metrics));
+                var unused = running.node().machineMeasurements().thenAccept(metrics -> contents.put(number, sizesIn(metrics)));
             }
         }
     }
 
-    private void countKeys(long number, List<Metric> metrics) {
+    private static Map<String, Long> sizesIn(List<Metric> metrics) {
+        Map<String, Long> sizes = new HashMap<>();
         for (Metric metric : metrics) {
-            if (metric.name().equals(KEYS_METRIC)) {
-                keys.put(number, (long) metric.samples().stream().mapToDouble(Metric.Sample::value).sum());
+            String name = SIZE_METRICS.get(metric.name());
+            if (name != null) {
+                sizes.put(name, (long) metric.samples().stream().mapToDouble(Metric.Sample::value).sum());
             }
         }
+        return sizes;
     }
 
     /** A file that is deleted meanwhile counts as empty. */

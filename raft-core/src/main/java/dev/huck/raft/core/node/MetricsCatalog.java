@@ -243,7 +243,7 @@ public final class MetricsCatalog {
 
         List<Sample> commands() {
             List<Sample> samples = new ArrayList<>();
-            new TreeMap<>(metrics.commands())
+            metrics.commandsOfAllGroups()
                     .forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
             return samples;
         }

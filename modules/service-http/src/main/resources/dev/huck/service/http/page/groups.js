@@ -71,7 +71,7 @@ export function showGroups(cluster, name) {
   const label = (member) => (member.id === member.address ? name(member.address) : member.id);
   const groups = [...cluster.groups].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const replicas = groups.map((group) => cluster.members.map((member) => replicaOf(member, group)));
-  const sizes = [['Keys', 'keys', count], ['Snapshots', 'snapshot_bytes', size], ['On disk', 'disk_bytes', size]].filter(
+  const sizes = [['Keys', 'keys', count], ['Memory', 'data_bytes', size], ['Snapshots', 'snapshot_bytes', size], ['On disk', 'disk_bytes', size]].filter(
     ([, key]) => groups.some((group) => largest(cluster, group, key, count) !== '–'),
   );
   const heads = cluster.members.map((member, i) => {

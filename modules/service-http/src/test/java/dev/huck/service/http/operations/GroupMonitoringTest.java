@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -84,6 +85,37 @@ class GroupMonitoringTest {
             served.node.groups().drop("orders").toCompletableFuture().join();
             assertNothingAboutGroups(served);
         }
+    }
+
+    @Test
+    void commandsOfAllGroupsCountOnceAndOutliveTheirGroup() throws Exception {
+        try (HttpTestNode served = open(HttpTestNode::counter)) {
+            create(served);
+            long before = commandsTotal(served);
+            try (Client client = served.node.groups().client("orders")) {
+                for (int i = 0; i < 100; i++) {
+                    client.send("nonsense").toCompletableFuture().join();
+                    assertFalse(client.send("add").toCompletableFuture().join().isError());
+                }
+            }
+            long counted = commandsTotal(served) - before;
+            assertTrue(counted >= 199 && counted < 220, "200 commands and those of the node itself: " + counted);
+            Callable<Boolean> hasLatencies = () ->
+                    served.get("/metrics").contains("\nhuck_command_duration_seconds_count{command=\"add\"} 100\n");
+            until(hasLatencies);
+
+            served.node.groups().drop("orders").toCompletableFuture().join();
+            until(() -> Objects.requireNonNull(folder.resolve("groups").toFile().list()).length == 0);
+            assertTrue(hasLatencies.call());
+        }
+    }
+
+    private static long commandsTotal(HttpTestNode served) {
+        return served.node.measurements().stream()
+                .filter(metric -> metric.name().equals("huck_commands_total"))
+                .flatMap(metric -> metric.samples().stream())
+                .mapToLong(sample -> (long) sample.value())
+                .sum();
     }
 
     private static void assertNothingAboutGroups(HttpTestNode served) throws Exception {

@@ -33,6 +33,8 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
 
     /** The tracking options that the client has set before it selects a group. */
     private @Nullable TrackingOptions tracking;
+    /** The commands that the router has received since the last flush. */
+    private int routedCommands;
 
     /** @param handlers creates the default group's handler */
     public RoutingSession(
@@ -59,6 +61,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
     }
 
     private ConnectionRouter startRouting() {
+        home.onRoutingStarted();
         ConnectionRouter started = new ConnectionRouter(connection, home, locator, tracking);
         router = started;
         return started;
@@ -78,8 +81,10 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
     public void submit(Command command, ReadOptions options) {
         ConnectionRouter routed = routerIfSharded();
         if (routed != null) {
+            routedCommands++;
             routed.submit(command, options);
         } else if (selectsAnotherGroup(command)) {
+            routedCommands++;
             startRouting().submit(command, options);
         } else {
             home.submit(command, options);
@@ -332,6 +337,8 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
         if (routed == null) {
             home.flush();
         } else {
+            home.context().counters().commands.add(routedCommands);
+            routedCommands = 0;
             routed.flush();
         }
     }

@@ -41,6 +41,13 @@ public final class LatencyHistogram {
         increase(last + 1, length);
     }
 
+    /** Adds the durations of a histogram with the same buckets. Counts as adding, so the same thread must call it. */
+    void addAll(LatencyHistogram other) {
+        for (int i = 0; i < cells.length(); i++) {
+            increase(i, other.cells.getAcquire(i));
+        }
+    }
+
     private void increase(int cell, long by) {
         cells.setRelease(cell, cells.getPlain(cell) + by);
     }

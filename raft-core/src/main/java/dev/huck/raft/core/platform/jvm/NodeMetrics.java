@@ -1,11 +1,14 @@
 package dev.huck.raft.core.platform.jvm;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's metrics: named counters, which only go up, gauges, and latency histograms. Thread-safe and lock-free, but
@@ -22,6 +25,15 @@ public final class NodeMetrics {
     private final Map<String, LatencyHistogram> commands = new ConcurrentHashMap<>();
 
     private volatile Supplier<Map<String, Long>> groupFigures = Map::of;
+
+    /** The metrics of the node's running replicas of other groups. Guarded by this. */
+    private final List<NodeMetrics> replicas = new ArrayList<>();
+
+    /** The commands of the replicas that have stopped, so that the node's totals never decrease. Guarded by this. */
+    private final Map<String, LatencyHistogram> formerCommands = new TreeMap<>();
+
+    /** The metrics of the node, if these are a replica's. */
+    private volatile @Nullable NodeMetrics node;
 
     public void add(String name, long amount) {
         LongAdder counter = counters.get(name);
@@ -91,5 +103,40 @@ public final class NodeMetrics {
     /** Creates a histogram for durations that may be shorter than a millisecond. */
     public static LatencyHistogram newFineHistogram() {
         return new LatencyHistogram(MILLISECOND / 16, 17);
+    }
+
+    /** Returns a copy of {@link #commands}, added up over all groups of this node and sorted by name. */
+    public synchronized Map<String, LatencyHistogram> commandsOfAllGroups() {
+        Map<String, LatencyHistogram> all = new TreeMap<>();
+        addAll(commands, all);
+        addAll(formerCommands, all);
+        replicas.forEach(replica -> addAll(replica.commands, all));
+        return all;
+    }
+
+    /** Creates the metrics of a replica of another group, which must be {@linkplain #detach detached} when it stops. */
+    synchronized NodeMetrics forReplica() {
+        NodeMetrics replica = new NodeMetrics();
+        replica.node = this;
+        replicas.add(replica);
+        return replica;
+    }
+
+    /** Lets the node forget a replica's metrics, except for the commands so far. */
+    void detach() {
+        NodeMetrics parent = node;
+        if (parent != null) {
+            parent.remove(this);
+        }
+    }
+
+    private synchronized void remove(NodeMetrics replica) {
+        if (replicas.remove(replica)) {
+            addAll(replica.commands, formerCommands);
+        }
+    }
+
+    private static void addAll(Map<String, LatencyHistogram> from, Map<String, LatencyHistogram> to) {
+        from.forEach((name, times) -> to.computeIfAbsent(name, any -> newFineHistogram()).addAll(times));
     }
 }

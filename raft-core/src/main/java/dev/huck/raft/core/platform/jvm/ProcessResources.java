@@ -56,7 +56,7 @@ public record ProcessResources(
                 replicaTransport,
                 replicaFiles,
                 budget,
-                new NodeMetrics(),
+                metrics.forReplica(),
                 new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
                 heap);
     }
@@ -78,6 +78,7 @@ public record ProcessResources(
 
     /** Like {@link #stop}, but leaves the transport open. */
     public void stopThreads() {
+        metrics.detach();
         if (heap != null && environment.replica() == null) {
             heap.stop();
         }

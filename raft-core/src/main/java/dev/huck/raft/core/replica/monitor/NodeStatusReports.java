@@ -154,7 +154,7 @@ public final class NodeStatusReports {
         }
         addDuration("syncs", "sync_nanos", List.of(metrics.syncs()), figures);
         addDuration("commits", "commit_nanos", List.of(metrics.commits()), figures);
-        addDuration("commands", "command_nanos", metrics.commands().values(), figures);
+        addDuration("commands", "command_nanos", metrics.commandsOfAllGroups().values(), figures);
         return figures;
     }
 

@@ -72,6 +72,8 @@ public final class ClientHandler
     private volatile String selectedGroup;
 
     private int taken;
+    /** Whether the session counts the commands for {@code huck_commands_total}, because it routes them. */
+    private boolean isRouted;
     /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
     private boolean listens;
     /** The number of subscription commands that are queued but have not run yet. Thread-safe. */
@@ -839,9 +841,17 @@ public final class ClientHandler
         return replies.publishedIndex();
     }
 
+    /** Leaves the counting of further commands to the session, which also sees those for other groups. */
+    public void onRoutingStarted() {
+        context.counters().commands.add(taken);
+        isRouted = true;
+    }
+
     @Override
     public void flush() {
-        context.counters().commands.add(taken);
+        if (!isRouted) {
+            context.counters().commands.add(taken);
+        }
         taken = 0;
         pipeline.flush();
     }
