@@ -5,16 +5,20 @@ import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.LoadSpec;
+import dev.huck.bench.load.protocol.ErrorReplyCounter;
 import dev.huck.bench.load.protocol.LoadProtocol;
+import dev.huck.bench.load.protocol.ProtocolReplyCounter;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.bench.scenarios.support.ShardLayout;
 import dev.huck.harness.Await;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Measures the inputs of the performance page's calculation for large clusters. */
@@ -32,6 +36,25 @@ final class ShardCosts {
 
     /** The medians for one SET or one idle second: each node's CPU time in microseconds, and the bytes between all nodes. */
     private record Cost(List<Double> micros, double bytes) {}
+
+    /** Counts all requests, also those before and after a load's measurement. */
+    private record CountingProtocol(LoadProtocol protocol, AtomicLong requests) implements LoadProtocol {
+        @Override
+        public int maxRequestBytes() {
+            return protocol.maxRequestBytes();
+        }
+
+        @Override
+        public void writeNextRequest(ByteBuffer out) {
+            requests.incrementAndGet();
+            protocol.writeNextRequest(out);
+        }
+
+        @Override
+        public ProtocolReplyCounter newReplyCounter(ErrorReplyCounter errors) {
+            return protocol.newReplyCounter(errors);
+        }
+    }
 
     /**
      * Loads only the first shard, so that each node has one role: at the shard's leader, and then through a further node,
@@ -74,11 +97,14 @@ final class ShardCosts {
         RepeatedMeasurements bytes = new RepeatedMeasurements();
         LoadSpec load = SETS.spec(List.of(target), context.seconds(ROUND_SECONDS));
         for (int round = 0; round < ROUNDS; round++) {
-            long before = loopbackBytes();
-            LoadResult result = LoadGenerator.run(load, sets, cluster.resourceMonitor());
-            // Each connection's last pipeline is answered after the measurement.
-            double commands = result.perSecond() * load.seconds() + load.connections() * load.pipeline();
-            bytes.add((loopbackBytes() - before) / commands - sets.maxRequestBytes() - REPLY_BYTES);
+            LoadResult result = Await.retrying("load without errors", () -> {
+                CountingProtocol counted = new CountingProtocol(sets, new AtomicLong());
+                long before = loopbackBytes();
+                LoadResult done = LoadGenerator.run(load, counted, cluster.resourceMonitor());
+                double perRequest = (loopbackBytes() - before) / counted.requests().doubleValue();
+                bytes.add(perRequest - sets.maxRequestBytes() - REPLY_BYTES);
+                return done;
+            });
             for (int node = 0; node < micros.size(); node++) {
                 micros.get(node).add(result.usage().servers().get(node).micros());
             }

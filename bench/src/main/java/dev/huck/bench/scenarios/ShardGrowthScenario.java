@@ -40,8 +40,9 @@ final class ShardGrowthScenario implements BenchmarkScenario {
             AlternatingLoads.Load full =
                     seconds -> LoadGenerator.run(SETS.spec(targets, seconds), cluster.resourceMonitor());
             full.runRetrying(context.seconds(WARM_UP_SECONDS));
-            double rate = AlternatingLoads.medianRates(ROUNDS, context.seconds(ROUND_SECONDS), List.of(full))
-                    .get(0);
+            double rate = AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), List.of(full))
+                    .get(0)
+                    .rate();
             SetCommandLoad half = SETS.withRate(rate / 2);
             LoadResult before = LoadGenerator.runUntil(
                     half.spec(targets, context.seconds(UNDISTURBED_SECONDS)), () -> false, cluster.resourceMonitor());

@@ -37,10 +37,11 @@ final class ShardScriptsScenario implements BenchmarkScenario {
             new ShardLayout(one, 1).awaitSettled();
             new ShardLayout(two, 2).awaitSettled();
             List<AlternatingLoads.Load> loads = List.of(scripts(one), scripts(two));
-            AlternatingLoads.medianRates(1, context.seconds(WARM_UP_SECONDS), loads);
-            List<Double> rates = AlternatingLoads.medianRates(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-            findings.accept(ScenarioResult.of("busy scripts, two shards against one", rates.get(1), "/s")
-                    .withBaseline(rates.get(0))
+            AlternatingLoads.measure(1, context.seconds(WARM_UP_SECONDS), loads);
+            List<AlternatingLoads.Medians> medians =
+                AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
+            findings.accept(ScenarioResult.of("busy scripts, two shards against one", medians.get(1).rate(), "/s")
+                    .withBaseline(medians.get(0).rate())
                     .atLeast(1.6));
         }
     }

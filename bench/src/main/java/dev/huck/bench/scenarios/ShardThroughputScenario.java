@@ -19,7 +19,7 @@ final class ShardThroughputScenario implements BenchmarkScenario {
     private static final int SHARDS = 3;
     private static final int ROUNDS = 5;
     private static final double ROUND_SECONDS = 1;
-    private static final double WARM_UP_SECONDS = 14;
+    private static final double WARM_UP_SECONDS = 12;
 
     @Override
     public String name() {
@@ -48,7 +48,8 @@ final class ShardThroughputScenario implements BenchmarkScenario {
             Consumer<ScenarioResult> findings)
             throws IOException {
         BenchmarkedHuckCluster sharded = layout.cluster();
-        AlternatingLoads.Load oneGroup = seconds -> SETS.run(plain, seconds);
+        AlternatingLoads.Load oneGroup = 
+                seconds -> LoadGenerator.run(SETS.spec(List.of(plain.address()), seconds), plain.resourceMonitor());
         AlternatingLoads.Load clusterPort = seconds -> {
             List<String> leaders =
                     layout.leaders().stream().map(HuckNodeProcess::clusterAddress).toList();
@@ -57,13 +58,18 @@ final class ShardThroughputScenario implements BenchmarkScenario {
         AlternatingLoads.Load usualPort =
                 seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor());
         List<AlternatingLoads.Load> loads = List.of(oneGroup, clusterPort, usualPort);
-        AlternatingLoads.medianRates(2, context.seconds(WARM_UP_SECONDS / 2), loads);
-        List<Double> rates = AlternatingLoads.medianRates(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-        findings.accept(ScenarioResult.of("three shards against one group, cluster port", rates.get(1), "SET/s")
-                .withBaseline(rates.get(0))
+        AlternatingLoads.measure(2, context.seconds(WARM_UP_SECONDS / 2), loads);
+        List<AlternatingLoads.Medians> medians =
+                AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
+        findings.accept(ScenarioResult.of("three shards against one group, cluster port", medians.get(1).rate(), "SET/s")
+                .withBaseline(medians.get(0).rate())
                 .atLeast(0.8));
-        findings.accept(ScenarioResult.of("three shards against one group, usual port", rates.get(2), "SET/s")
-                .withBaseline(rates.get(0))
+        findings.accept(ScenarioResult.of("three shards against one group, usual port", medians.get(2).rate(), "SET/s")
+                .withBaseline(medians.get(0).rate())
                 .atLeast(0.6));
+        findings.accept(ScenarioResult.of("CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
+                .withBaseline(medians.get(0).cpuMicros()));
+        findings.accept(ScenarioResult.of("CPU time per SET, usual port", medians.get(2).cpuMicros(), "µs")
+                .withBaseline(medians.get(0).cpuMicros()));
     }
 }

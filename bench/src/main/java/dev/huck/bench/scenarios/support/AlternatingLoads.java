@@ -1,8 +1,10 @@
 package dev.huck.bench.scenarios.support;
 
 import dev.huck.bench.load.LoadResult;
+import dev.huck.bench.report.PerformanceMetrics;
 import dev.huck.harness.Await;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Runs loads in turn, so that a change in the host's speed affects them all. */
@@ -20,16 +22,23 @@ public final class AlternatingLoads {
         }
     }
 
-    /** Returns the median rate of each load. */
-    public static List<Double> medianRates(int rounds, double seconds, List<Load> loads) throws IOException {
-        List<RepeatedMeasurements> rates =
-                loads.stream().map(load -> new RepeatedMeasurements()).toList();
+    /** The medians of a load's rounds: operations per second, and the CPU time of all servers for one. */
+    public record Medians(double rate, double cpuMicros) {}
+
+    /** Returns the medians of each load. */
+    public static List<Medians> measure(int rounds, double seconds, List<Load> loads) throws IOException {
+        List<List<LoadResult>> results =
+                loads.stream().<List<LoadResult>>map(load -> new ArrayList<>()).toList();
         for (int round = 0; round < rounds; round++) {
             for (int i = 0; i < loads.size(); i++) {
                 int next = (round + i) % loads.size();
-                rates.get(next).add(loads.get(next).runRetrying(seconds).perSecond());
+                results.get(next).add(loads.get(next).runRetrying(seconds));
             }
         }
-        return rates.stream().map(RepeatedMeasurements::median).toList();
+        return results.stream()
+                .map(each -> new Medians(
+                        PerformanceMetrics.median(each, LoadResult::perSecond),
+                        PerformanceMetrics.median(each, result -> result.usage().serverMicros())))
+                .toList();
     }
 }

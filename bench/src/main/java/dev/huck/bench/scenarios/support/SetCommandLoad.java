@@ -20,6 +20,7 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
     public static final SetCommandLoad BASE = new SetCommandLoad(50, 16, 100, 100_000, 0);
 
     private static final double FILL_RUN_SECONDS = 0.1;
+    private static final double LEAD_IN_SECONDS = 0.2;
     /** A fixed-rate measurement is valid only if the server answers at least this fraction of the requested rate. */
     private static final double MIN_ACHIEVED_RATE_FRACTION = 0.95;
 
@@ -73,16 +74,19 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
         return LoadGenerator.run(spec(server, fill, seconds), server.resourceMonitor());
     }
 
-    /** Returns this load with its connections spread over several addresses. */
+    /**
+     * Returns this load with its connections spread over several addresses. The measurement begins after a short lead-in,
+     * in which a node with shards opens the routes of the new connections.
+     */
     public LoadSpec spec(List<String> targets, double seconds) {
-        return spec(targets, false, seconds);
+        return spec(targets, false, LEAD_IN_SECONDS, seconds);
     }
 
     private LoadSpec spec(ServerUnderTest server, boolean fill, double seconds) throws IOException {
-        return spec(List.of(server.address()), fill, seconds);
+        return spec(List.of(server.address()), fill, 0, seconds);
     }
 
-    private LoadSpec spec(List<String> targets, boolean fill, double seconds) {
+    private LoadSpec spec(List<String> targets, boolean fill, double warmUp, double seconds) {
         return new LoadSpec(
                 targets,
                 connections,
@@ -91,7 +95,7 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
                 size,
                 keys,
                 fill,
-                0,
+                warmUp,
                 seconds,
                 rate,
                 null);
