@@ -157,6 +157,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         return options.electionTimeoutMin().toNanos();
     }
 
+    @Override
+    public long electionTimeoutMaxNanos() {
+        return options.electionTimeoutMax().toNanos();
+    }
+
     // ---- reports from the state machine
 
     @Override

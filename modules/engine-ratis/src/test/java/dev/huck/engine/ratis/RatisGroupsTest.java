@@ -221,6 +221,22 @@ class RatisGroupsTest {
     }
 
     @Test
+    void restartedNodeWaitsForTheGroupsAsLongAsItsElectionsTake() throws Exception {
+        // No election can end within twice the default election timeout.
+        Consumer<Options.Builder> slow =
+                options -> options.electionTimeoutMin(Duration.ofSeconds(5)).electionTimeoutMax(Duration.ofSeconds(10));
+        startCluster("a", "b");
+        await(node("a").groups().create("orders", "default", 2));
+        assertEquals(1, ask("a", "orders", "add"));
+        kill("a");
+        kill("b");
+
+        start("b", false, slow);
+        start("a", false, slow);
+        assertEquals(1, ask("a", "orders", "count"));
+    }
+
+    @Test
     void replicaThatHasLostItsLogIsRemovedBeforeItsNodeJoinsAgain() throws Exception {
         startCluster("a", "b", "c");
         await(node("a").groups().create("orders", "disk", 3));

@@ -83,6 +83,9 @@ public interface Replicator {
      */
     long commitIndexTimeoutNanos();
 
+    /** Returns the longest election timeout in effect, also before the log has been replayed. Thread-safe. */
+    long electionTimeoutMaxNanos();
+
     /** Asks the leader for its commit index. The answer, if any, arrives through {@link ReplicatedMachine#onCommitIndexConfirmed}. */
     void requestCommitIndex();
 

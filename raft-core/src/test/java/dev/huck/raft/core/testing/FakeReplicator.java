@@ -114,6 +114,11 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
+    public long electionTimeoutMaxNanos() {
+        return 1_200_000_000L;
+    }
+
+    @Override
     public void requestCommitIndex() {
         calls.add("refresh");
     }

@@ -92,6 +92,11 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public long electionTimeoutMaxNanos() {
+        return loop.view().configuration().settings().electionMaxNanos();
+    }
+
+    @Override
     public long lastPossiblyLostIndex() {
         return loop.lastPossiblyLostIndex();
     }

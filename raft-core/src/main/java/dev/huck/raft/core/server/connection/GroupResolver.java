@@ -23,7 +23,7 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
         if (hasReplayedLog() && context.cluster().status().leader().isEmpty()) {
             return CompletableFuture.completedFuture(directory.get());
         }
-        return runner.readBarrier(2 * directory.settings().electionMaxNanos()).handle((passed, failure) -> {
+        return runner.readBarrier(2 * context.replicator().electionTimeoutMaxNanos()).handle((passed, failure) -> {
             if (failure != null && !hasReplayedLog()) {
                 throw new HuckException.NotLeader(
                         "CLUSTERDOWN this node does not know the groups until it has found a leader; nothing was done");

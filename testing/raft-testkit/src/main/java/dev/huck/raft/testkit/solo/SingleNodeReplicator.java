@@ -126,6 +126,11 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
+    public long electionTimeoutMaxNanos() {
+        return 1_200_000_000L;
+    }
+
+    @Override
     public void applied(long index) {}
 
     @Override
