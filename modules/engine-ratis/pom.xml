@@ -20,6 +20,7 @@
     <!-- target/app/lib holds the jars that HUCK_JARS adds to a program's own jars. -->
     <huck.app.phase>package</huck.app.phase>
     <huck.app.groups>org.apache.ratis</huck.app.groups>
+    <huck.test.jvm>--enable-native-access=ALL-UNNAMED</huck.test.jvm>
     <!-- The module exports no API, so its javadoc covers the internal classes, for maintainers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
@@ -93,6 +94,40 @@
           <artifactId>example-ticket</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
+        </dependency>
+        <!-- The clone and its scripts, for the test of shards. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>example-clone</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>dev.huck</groupId>
+              <artifactId>log-lmdb</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>dev.huck</groupId>
+              <artifactId>log-chronicle</artifactId>
+            </exclusion>
+            <exclusion>
+              <groupId>dev.huck</groupId>
+              <artifactId>clone-page</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- Makes Maven build bin/huck-campaign first. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>system-tests</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>dev.huck</groupId>

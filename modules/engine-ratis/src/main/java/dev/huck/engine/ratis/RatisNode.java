@@ -299,7 +299,7 @@ final class RatisNode extends AbstractNode {
 
     @Override
     public boolean leads() {
-        return !clients.isStarting() && replication.isLeader();
+        return !clients.isStarting() && (replication.isLeader() || groupHost().isSharded());
     }
 
     @Override

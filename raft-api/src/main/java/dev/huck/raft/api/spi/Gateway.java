@@ -60,7 +60,7 @@ public interface Gateway {
     default void unreachable(String address) {}
 
     /**
-     * Whether this node is the leader, for the reply to {@code HELLO}.
+     * Whether this node is a master in the reply to {@code HELLO}: the leader, or any node of a cluster with shards.
      *
      * @return the node's current view; true by default
      */
