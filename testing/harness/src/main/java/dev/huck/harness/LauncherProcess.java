@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,10 +18,17 @@ public final class LauncherProcess implements AutoCloseable {
     private final BufferedReader out;
 
     public LauncherProcess(String name, String... arguments) throws IOException {
+        this(Map.of(), name, arguments);
+    }
+
+    /** Starts a program with additional environment variables. */
+    public LauncherProcess(Map<String, String> environment, String name, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(RepositoryPaths.bin(name).toString());
         command.addAll(Arrays.asList(arguments));
-        process = LauncherEnvironment.builder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = LauncherEnvironment.builder(command);
+        builder.environment().putAll(environment);
+        process = builder.redirectErrorStream(true).start();
         out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 

@@ -50,6 +50,9 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
                 List.of("--engine", engine, "--consistency", "high", "--durability", "high", "--follower-reads"));
         if (engine.equals("raft")) {
             options.addAll(List.of("--backend", backend, "--check-invariants"));
+        } else if (layout.hasManyGroups()) {
+            // Ratis allocates an off-heap buffer of more than this size for each replica.
+            options.addAll(List.of("--max-command", "1mb"));
         }
         options.addAll(layout.nodeOptions());
         this.cluster = new ClusterProcesses(folder.resolve("nodes"), network, options.toArray(String[]::new));
