@@ -49,14 +49,18 @@ final class ClientWorkload implements AutoCloseable {
     private volatile @Nullable ListPushClient pusher;
 
     ClientWorkload(RedisClientMatrixRow row, List<String> nodes) {
+        this(row, nodes, PAUSE_MILLIS);
+    }
+
+    ClientWorkload(RedisClientMatrixRow row, List<String> nodes, long pauseMillis) {
         this.row = row;
         this.key = "shop:" + row.client().replaceAll("[^a-zA-Z0-9-]+", "-") + ":" + row.mode();
-        thread = new Thread(() -> pushLoop(nodes), key);
+        thread = new Thread(() -> pushLoop(nodes, pauseMillis), key);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void pushLoop(List<String> nodes) {
+    private void pushLoop(List<String> nodes, long pauseMillis) {
         try (ListPushClient client = row.connector().open(row.mode(), key, nodes)) {
             pusher = client;
             writes = client.writes();
@@ -69,7 +73,7 @@ final class ClientWorkload implements AutoCloseable {
                     recordError(e);
                 }
                 recordWarnings(client.takeWarnings());
-                Thread.sleep(PAUSE_MILLIS);
+                Thread.sleep(pauseMillis);
             }
         } catch (Exception e) {
             recordError(e);

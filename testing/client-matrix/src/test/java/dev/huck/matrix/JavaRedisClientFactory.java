@@ -41,11 +41,11 @@ final class JavaRedisClientFactory {
         this.login = login;
     }
 
-    private interface PushAction {
+    interface PushAction {
         void push(String number) throws Exception;
     }
 
-    private static ListPushClient pusher(PushAction work, Runnable end) {
+    static ListPushClient pusher(PushAction work, Runnable end) {
         return new ListPushClient() {
             @Override
             public void push(long number) throws Exception {

@@ -106,13 +106,13 @@ final class RedisCliProcessClientFactory {
         };
     }
 
-    private static void expect(String reply, String pattern) throws IOException {
+    static void expect(String reply, String pattern) throws IOException {
         if (!reply.matches(pattern)) {
             throw new IOException(reply);
         }
     }
 
-    private static String run(List<String> command, String input) throws IOException, InterruptedException {
+    static String run(List<String> command, String input) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(input);
@@ -122,7 +122,7 @@ final class RedisCliProcessClientFactory {
         return out.strip();
     }
 
-    private static final class CliProcess {
+    static final class CliProcess {
         private final Process process;
         private final Writer in;
         private final BufferedReader out;
