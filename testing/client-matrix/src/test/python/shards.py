@@ -3,11 +3,13 @@ numbers from standard input, increments the key "KEY:NUMBER" for each, and print
 
 Arguments: key, script, host:port of one or more nodes.
 """
+import logging
 import sys
 
 import redis
 from redis.cluster import ClusterNode, RedisCluster
 
+logging.disable()  # redis-py 4.3 logs a traceback for each redirection.
 key, script, *addresses = sys.argv[1:]
 a, b = f"{{{key}}}:a", f"{{{key}}}:b"
 nodes = [(host, int(port)) for host, port in (address.rsplit(":", 1) for address in addresses)]

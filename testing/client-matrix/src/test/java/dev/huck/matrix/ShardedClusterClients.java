@@ -119,9 +119,12 @@ final class ShardedClusterClients {
         return List.of(cli.readLine(), cli.readLine(), cli.readLine());
     }
 
-    /** redis-benchmark drops a command that gets {@code MOVED}, so a run during which slots have moved is repeated. */
+    /**
+     * redis-benchmark drops a command that gets {@code MOVED}, so a run during which slots have moved is repeated. A run during
+     * which a master dies may never end.
+     */
     private static void benchmark(String key, String node) throws Exception {
-        String command = "redis-benchmark --cluster -u redis://" + node + " -c 4 --csv -n " + BENCHMARK_REQUESTS;
+        String command = "timeout 15 redis-benchmark --cluster -u redis://" + node + " -c 4 --csv -n " + BENCHMARK_REQUESTS;
         String output;
         do {
             output = run(List.of((command + " INCR " + key + ":{tag}").split(" ")), "");
@@ -172,7 +175,6 @@ final class ShardedClusterClients {
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .enablePeriodicRefresh(Duration.ofSeconds(1))
                         .build())
-                .validateClusterNodeMembership(false)
                 .build());
         StatefulRedisClusterConnection<String, String> connection = client.connect();
         String[] keys = taggedKeys(key);

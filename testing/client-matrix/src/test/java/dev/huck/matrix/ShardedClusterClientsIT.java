@@ -72,7 +72,7 @@ class ShardedClusterClientsIT {
             drained.terminate();
             endPhase("remove", survivor, FailoverPhase.KILL);
 
-            assertTrue(leaders(survivor).get(0) > 0, "the node to be killed leads a shard");
+            awaitMasters(survivor, 3);
             killed.kill();
             awaitMasters(survivor, 2);
             endPhase("kill", survivor, FailoverPhase.KILL);
@@ -113,7 +113,7 @@ class ShardedClusterClientsIT {
         }
     }
 
-    /** Returns how many shards each node leads, in the order in which the nodes joined. */
+    /** Returns how many shards each node leads. */
     private List<Long> leaders(NodeProcess node) throws Exception {
         List<Long> counts = new ArrayList<>();
         for (String line : String.valueOf(node.ask("CLUSTER", "NODES")).lines().toList()) {
@@ -177,8 +177,8 @@ class ShardedClusterClientsIT {
     }
 
     private void expectNoLoss(ClientWorkload run, NodeProcess node) throws Exception {
-        List<Object> command = new ArrayList<>((List<?>) node.ask("KEYS", run.key + ":*"));
-        command.add(0, "MGET");
+        List<Object> command = new ArrayList<>(List.of("MGET"));
+        command.addAll((List<?>) node.ask("KEYS", run.key + ":*"));
         Map<String, Integer> increments = new HashMap<>();
         if (node.ask(command.toArray()) instanceof List<?> values) {
             for (int i = 0; i < values.size(); i++) {
