@@ -234,7 +234,12 @@ final class RatisDivision {
         if (leader.equals(self)) {
             return submit(division, request);
         }
-        peerRpc.addRaftPeers(division.getRaftConf().getAllPeers());
+        RaftPeer peer = division.getRaftConf().getPeer(leader, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        if (peer == null) {
+            // A joining member learns its leader before the configuration.
+            return CompletableFuture.failedFuture(new IOException("the leader is no known member"));
+        }
+        peerRpc.addRaftPeers(List.of(peer));
         return peerRpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
             if (failure != null) {
                 peerRpc.handleException(leader, failure, true);
