@@ -3,6 +3,8 @@ package dev.huck.example.clone;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.ShardRules;
+import dev.huck.example.clone.command.support.TransactionBuiltins;
+import dev.huck.example.clone.command.transaction.TransactionCommands;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.Shard;
@@ -27,10 +29,12 @@ final class CloneSharding implements Sharding {
 
     private final Database database;
     private final ScriptCommands scripts;
+    private final CommandTable builtIns;
 
     CloneSharding(Database database, ScriptCommands scripts) {
         this.database = database;
         this.scripts = scripts;
+        this.builtIns = TransactionBuiltins.table(database);
     }
 
     void declare(CommandTable.Builder table) {
@@ -57,7 +61,7 @@ final class CloneSharding implements Sharding {
             case "script" -> isOneOf(command, "load", "flush");
             case "function" -> isOneOf(command, "load", "delete", "flush", "restore");
             case "import" -> RedisImportCommands.isForSharedState(command);
-            default -> false;
+            default -> TransactionCommands.isTransactionOf(builtIns, command); // Its messages need the subscribers.
         };
     }
 
@@ -65,14 +69,21 @@ final class CloneSharding implements Sharding {
         return command.count() > 0 && Stream.of(subcommands).anyMatch(word -> command.is(0, word));
     }
 
-    /** Many clients load their scripts whenever they start. */
+    /** Many clients load their scripts and libraries whenever they start. */
     @Override
     public boolean changesSharedState(Command command) {
         if (command.name().equals("import")) {
             return RedisImportCommands.mayChangeData(command);
         }
-        boolean isLoad = command.count() == 2 && command.name().equals("script") && command.is(0, "load");
-        return !isLoad || !scripts.isLoaded(command.bytes(1));
+        if (command.count() < 2 || !command.is(0, "load")) {
+            return !TransactionCommands.isTransactionOf(builtIns, command);
+        }
+        byte[] source = command.bytes(command.count() - 1);
+        return switch (command.name()) {
+            case "script" -> !scripts.isLoaded(source);
+            case "function" -> !scripts.hasLibrary(source);
+            default -> true;
+        };
     }
 
     /** The arguments: the numbers of settings and scripts, the settings' names and values, the scripts, the libraries. */

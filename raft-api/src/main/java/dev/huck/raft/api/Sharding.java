@@ -18,7 +18,7 @@ public interface Sharding {
     boolean hasKeys();
 
     /**
-     * Whether a write changes the shared state, and so runs in the default group. May be called on any thread.
+     * Whether a write runs in the default group: it changes the shared state, or is a transaction of built-in commands. May be called on any thread.
      *
      * @param command any command
      * @return false for a command with keys

@@ -217,6 +217,7 @@ public interface Session {
      *
      * @param database the database's number
      * @return false if there is no such database; by default there is only 0
+     * @throws dev.huck.raft.api.CommandException if the cluster has shards, and the number is not 0
      */
     default boolean select(int database) {
         return database == 0;

@@ -131,7 +131,7 @@ final class LocalReplica {
             return;
         }
         if (shardAgent == null) {
-            shardAgent = new ShardAgent(supervisor.home(), running, directory, supervisor::wake);
+            shardAgent = new ShardAgent(supervisor.home(), running, shard, directory, supervisor::wake);
         }
         shardAgent.reconcile(current, record, shard);
     }

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Connects a replica of a shard to the default group. While the replica leads, it copies the shared state to the shard, and
- * passes the shard's messages on to the default group, where the subscribers are. Used on the thread for groups.
+ * passes the shard's messages on to the default group, where the subscribers are. The replica also uses the node's slow log and
+ * {@code MONITOR} clients. Used on the thread for groups.
  */
 final class ShardAgent {
     private final RunningReplica home;
@@ -27,15 +28,28 @@ final class ShardAgent {
     private final BackgroundStep copy;
     private final LocalClient publisher;
 
-    ShardAgent(RunningReplica home, RunningReplica replica, DirectoryClient directory, Runnable wake) {
+    ShardAgent(RunningReplica home, RunningReplica replica, int shard, DirectoryClient directory, Runnable wake) {
         this.home = home;
         this.replica = replica;
         this.directory = directory;
         this.copy = new BackgroundStep(directory, wake);
         this.publisher = LocalClient.forwarding(home.context(), home.runner());
         publisher.waitForLeaders();
+        replica.context().pubSub().showScriptsTo(home.context().pubSub());
+        Runnable unshare = replica.context()
+                .counters()
+                .shareWith(home.context().counters(), limit -> share(limit, shard), () -> replica.runner().execute(() -> {}));
         replica.runner().execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
-        replica.stopped().whenComplete((stopped, failure) -> publisher.close());
+        replica.stopped().whenComplete((stopped, failure) -> {
+            unshare.run();
+            publisher.close();
+        });
+    }
+
+    /** Returns a shard's share of a limit of its node. */
+    private long share(long limit, int shard) {
+        int shares = directory.current().shards().shardsPerNode();
+        return limit / shares + (shard % shares < limit % shares ? 1 : 0);
     }
 
     /** Runs on the shard's state machine thread. Like all messages, these may be lost, as at a change of leader. */

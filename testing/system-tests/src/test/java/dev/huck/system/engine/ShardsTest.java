@@ -198,4 +198,25 @@ class ShardsTest {
     void onlyTheFirstDatabaseExists() throws IOException {
         assertEquals("[OK, ERR, OK, ERR, ERR, ERR, [a]]", pipeline(local, "SELECT 0", "SELECT 1", "SET a 1", "MOVE a 1", "SWAPDB 0 1", "COPY a {a}b DB 1", "KEYS *"));
     }
+
+    @Test
+    void transactionCannotSelectAnotherDatabase() throws IOException {
+        assertEquals("[OK, ERR, QUEUED, QUEUED, EXECABORT]", pipeline(local, "MULTI", "SELECT 1", "SET a 1", "SELECT 0", "EXEC"));
+        assertTrue(String.valueOf(local.call("SELECT", 1)).contains("SELECT is not allowed in cluster mode"));
+    }
+
+    @Test
+    void transactionOfMessagesCountsTheSubscribers() throws IOException {
+        relayed.call("SUBSCRIBE", "news");
+        assertEquals("[OK, QUEUED, QUEUED, [1, PONG]]", pipeline(local, "MULTI", "PUBLISH news hello", "PING", "EXEC"));
+        assertEquals(List.of("message", "news", "hello"), relayed.receive());
+    }
+
+    @Test
+    void slowLogHasTheCommandsOfTheShards() throws IOException {
+        assertEquals("[OK, OK, null]", pipeline(local, "SLOWLOG RESET", "CONFIG SET slowlog-log-slower-than 0", "GET slow"));
+        String log = String.valueOf(local.call("SLOWLOG", "GET", -1));
+        assertEquals("OK", local.call("CONFIG", "SET", "slowlog-log-slower-than", 10_000));
+        assertTrue(log.contains("[get, slow]"), log);
+    }
 }

@@ -358,6 +358,12 @@ public final class ScriptCommands {
         return cache.isLoaded(ReplicatedScriptCache.name(source));
     }
 
+    /** Whether loading a library again would change nothing. */
+    public boolean hasLibrary(byte[] source) {
+        return libraries.all().stream()
+                .anyMatch(library -> library.revision() != ScriptEngineLoader.LEGACY_REVISION && Arrays.equals(library.source(), source));
+    }
+
     /**
      * Replaces all scripts and libraries with those of {@link #capture}.
      *

@@ -177,9 +177,6 @@ final class ScriptInvocation implements ScriptEngine.Run {
             throw new CommandException("ERR This Redis command is not allowed from script");
         }
         user.check(context, command);
-        if (settings.shard().exists()) {
-            ShardRules.checkInScript(settings.shard(), keys, spec, command);
-        }
         if (isReadOnly && spec.flags().contains("write")) {
             throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
         }
@@ -187,6 +184,9 @@ final class ScriptInvocation implements ScriptEngine.Run {
             StreamReadOptions.checkInScript(command);
         }
         checkMemory(spec, command);
+        if (settings.shard().exists()) {
+            ShardRules.checkInScript(settings.shard(), keys, spec, command);
+        }
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);
         hasWritten =

@@ -28,19 +28,21 @@ public final class ShardRules {
         switch (command.name()) {
             case "move", "swapdb" -> throw notAllowed(command);
             case "select" -> {
-                if (command.count() == 1 && !command.is(0, "0")) {
+                if (command.count() == 1 && command.integer(0) != 0) {
                     throw notAllowed(command);
                 }
             }
             case "copy" -> {
-                if (valuesOf(command, 2, "db").anyMatch(i -> !command.is(i, "0"))) {
+                if (valuesOf(command, 2, "db").anyMatch(i -> command.integer(i) != 0)) {
                     throw new CommandException("ERR Copying to another database is not allowed in cluster mode");
                 }
             }
             case "sort", "sort_ro" -> {
                 checkPatterns(command, "by");
                 checkPatterns(command, "get");
-                checkTargets(command, 1, "store");
+                if (command.name().equals("sort")) {
+                    checkTargets(command, 1, "store");
+                }
             }
             case "georadius", "georadiusbymember" -> {
                 checkTargets(command, 4, "store");

@@ -284,6 +284,19 @@ public final class TransactionCommands {
                 command);
     }
 
+    /** Whether a command is a logged transaction that watches no key, and has only commands of the given table. */
+    public static boolean isTransactionOf(CommandTable table, Command command) {
+        if (!command.name().equals(TRANSACTION) && !command.name().equals(LEAN)) {
+            return false;
+        }
+        try {
+            LoggedTransaction parts = LoggedTransaction.of(command);
+            return parts.watched.isEmpty() && parts.commands.stream().allMatch(part -> table.contains(part.name()));
+        } catch (CommandException malformed) {
+            return false;
+        }
+    }
+
     private record WatchedKey(int database, byte[] key, long since) {}
 
     /**

@@ -286,9 +286,12 @@ final class ConnectionRouter {
     }
 
     boolean selectDatabase(int database) {
+        if (database != 0 && output.lock.call(this::isShardedOrShard)) {
+            throw new CommandException("ERR SELECT is not allowed in cluster mode");
+        }
         return output.lock.call(() -> {
             Machine machine = selected.prototype();
-            boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases() && !isShardedOrShard());
+            boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
             if (exists) {
                 settings = settings.withDatabase(database);
                 home.handler(settings);

@@ -165,6 +165,9 @@ final class ShardRouter {
             default -> {
                 try {
                     boolean isValid = spec != null && spec.arity().accepts(command.count());
+                    if (spec == null) {
+                        sharding().check(command); // A transaction may have the node's SELECT.
+                    }
                     transaction.queue(request, command, spec != null && isValid ? requireOneShard(spec, command) : CommandSlots.NONE);
                 } catch (CommandException e) {
                     transaction.refuse(request, ApplicationErrors.message(e));
@@ -247,7 +250,7 @@ final class ShardRouter {
                     request.onAnswer().accept(reply);
                 } else {
                     context.output().consume(reply);
-                    request.fail("UNKNOWN the change is recorded, but a shard without a leader gets it only later");
+                    request.fail("UNKNOWN the change is recorded, but a shard that is busy or has no leader gets it only later");
                 }
             }));
         });

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's transaction in a cluster with shards. The shard is not known before the first key, so the default group's handler
- * checks and acknowledges the queued commands, and {@code EXEC} sends them all to the shard.
+ * checks and acknowledges the queued commands, and {@code EXEC} sends them all to the shard. A transaction of
+ * commands such as {@code PUBLISH} and {@code PING} runs in the default group, where the subscribers are.
  */
 final class ShardedTransaction {
     private static final Command MULTI = Command.of("multi");
@@ -23,6 +24,9 @@ final class ShardedTransaction {
         final List<Command> commands = new ArrayList<>();
         int slot = CommandSlots.NONE;
         boolean isAborted;
+
+        /** Whether a command is the state machine's, and not the node's. */
+        boolean needsShard;
     }
 
     private final ShardRoutes routes;
@@ -85,6 +89,7 @@ final class ShardedTransaction {
     void queue(RoutedCommand request, Command command, int slot) {
         QueuedCommands transaction = Objects.requireNonNull(queued);
         transaction.slot = CommandSlots.join(transaction.slot, slot);
+        transaction.needsShard |= routes.context.home().context().commands().lookUp(command).spec() == null;
         ByteBuffer copy = ByteBuffer.allocate(command.encodedLength());
         command.encode(copy);
         routes.home.add(request.answering(reply -> {
@@ -101,6 +106,12 @@ final class ShardedTransaction {
     /** Waits until the default group's handler has checked all queued commands. */
     void exec(RoutedCommand request) {
         QueuedCommands transaction = Objects.requireNonNull(queued);
+        if (!transaction.needsShard && !transaction.isAborted && watchedSlot == CommandSlots.NONE) {
+            clear();
+            routes.afterEarlierCommands(() -> routes.home.add(request)); // As for a plain PUBLISH.
+            return;
+        }
+        routes.context.home().monitor(Objects.requireNonNull(request.command()));
         routes.gate.close();
         routes.home.add(request.operating(handler -> handler.caller().attach(null), ended -> {
             routes.context.output().consume(ended);

@@ -1,10 +1,14 @@
 package dev.huck.raft.core.platform.jvm;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /** Statistics about clients for {@code INFO}. */
@@ -34,6 +38,9 @@ public final class ClientCounters {
     /** The rate of bytes sent to clients. State machine thread only. */
     public final RateSampler outputRate;
 
+    private volatile LongSupplier trackingLimit = () -> maxTrackedKeys == 0 ? Long.MAX_VALUE : maxTrackedKeys;
+    private final Set<Runnable> shardWakers = ConcurrentHashMap.newKeySet();
+
     private final Supplier<Map<String, Long>> transport;
     private Map<String, Long> transportAtReset = Map.of();
 
@@ -47,6 +54,31 @@ public final class ClientCounters {
         this.callRate = new RateSampler(nowNanos);
         this.inputRate = new RateSampler(nowNanos);
         this.outputRate = new RateSampler(nowNanos);
+    }
+
+    /** Sets {@link #maxTrackedKeys}, and lets the node's shards apply it. */
+    public void setMaxTrackedKeys(long max) {
+        maxTrackedKeys = max;
+        shardWakers.forEach(Runnable::run);
+    }
+
+    /**
+     * Makes a shard use the slow log of its node, and a share of the node's {@code tracking-table-max-keys}.
+     *
+     * @param share returns the shard's share of a limit
+     * @param wake called when the limit has changed
+     * @return ends the calls of {@code wake}
+     */
+    public Runnable shareWith(ClientCounters node, LongUnaryOperator share, Runnable wake) {
+        slowLog.redirectTo(node.slowLog);
+        trackingLimit = () -> share.applyAsLong(node.trackingLimit());
+        node.shardWakers.add(wake);
+        return () -> node.shardWakers.remove(wake);
+    }
+
+    /** Returns the most keys that this group may track. */
+    public long trackingLimit() {
+        return trackingLimit.getAsLong();
     }
 
     /** Returns the transport's counts since the last reset, sorted by name. State machine thread only. */

@@ -24,6 +24,9 @@ public final class SlowLog {
     private final ArrayDeque<SlowLogEntry> entries = new ArrayDeque<>();
     private long last;
 
+    /** The log that takes the commands, with its own settings. */
+    private volatile SlowLog target = this;
+
     /**
      * One command in the slow log.
      *
@@ -34,9 +37,14 @@ public final class SlowLog {
      */
     public record SlowLogEntry(long number, long seconds, long micros, List<byte[]> words, String remote) {}
 
+    /** Makes another log take all further commands, so that a node has one log for all its shards. */
+    void redirectTo(SlowLog other) {
+        target = other;
+    }
+
     /** Whether a command that took this long belongs in the slow log. */
     public boolean isSlow(long nanos) {
-        long threshold = slowerThan;
+        long threshold = target.slowerThan;
         return threshold >= 0 && nanos / 1_000 >= threshold;
     }
 
@@ -48,6 +56,10 @@ public final class SlowLog {
      * @param client its address
      */
     public void add(Command command, long nanos, long wallNanos, Object client) {
+        target.append(command, nanos, wallNanos, client);
+    }
+
+    private void append(Command command, long nanos, long wallNanos, Object client) {
         synchronized (entries) {
             long seconds = wallNanos / 1_000_000_000L;
             entries.addFirst(new SlowLogEntry(last++, seconds, nanos / 1_000, words(command), client.toString()));

@@ -20,7 +20,7 @@ public final class UnsupportedRedisCommands {
                 "cluster|meet cluster|forget cluster|reset cluster|saveconfig cluster|bumpepoch cluster|replicas"
                         + " cluster|slaves cluster|set-config-epoch cluster|count-failure-reports");
         add(
-                "Huck has no sharding; every node has all keys",
+                "slots never move between shards; see --shards and RAFT GROUP HELP",
                 "cluster|addslots cluster|addslotsrange cluster|delslots cluster|delslotsrange cluster|flushslots"
                         + " cluster|setslot cluster|getkeysinslot restore-asking");
         add("a log entry can't wait for another server; use DUMP and RESTORE", "migrate");

@@ -76,7 +76,7 @@ final class ConfigCommands {
                 0,
                 Long.MAX_VALUE,
                 () -> counters.maxTrackedKeys,
-                v -> counters.maxTrackedKeys = v));
+                counters::setMaxTrackedKeys));
         transports.forEach(this::add);
         Providers.all(LiveSetting.class).forEach(this::add);
     }

@@ -213,14 +213,23 @@ public final class LocalClient implements InternalClient {
     private void select(Command command) {
         String number = command.string(0);
         String refusal = number.equals("0") ? null : session.refusal(command);
-        boolean isSelected = refusal == null && number.matches("\\d{1,9}") && session.select(Integer.parseInt(number));
+        String error = refusal == null ? trySelect(number) : refusal;
         session.reply(sink -> {
-            if (isSelected) {
+            if (error == null) {
                 sink.ok();
             } else {
-                sink.error(refusal == null ? "ERR DB index is out of range" : refusal);
+                sink.error(error);
             }
         });
+    }
+
+    /** Returns the error; null if the database is selected. */
+    private @Nullable String trySelect(String number) {
+        try {
+            return number.matches("\\d{1,9}") && session.select(Integer.parseInt(number)) ? null : "ERR DB index is out of range";
+        } catch (CommandException e) {
+            return e.getMessage();
+        }
     }
 
     @Override

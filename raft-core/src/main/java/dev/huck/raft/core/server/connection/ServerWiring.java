@@ -84,7 +84,7 @@ public final class ServerWiring implements ConnectedClients {
                 host.heap(),
                 host.metrics(),
                 counters.slowLog,
-                () -> counters.maxTrackedKeys,
+                counters::trackingLimit,
                 users,
                 own,
                 pubSub,
@@ -100,9 +100,10 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     private void monitorScript(Command command, int database) {
-        if (context.pubSub().isMonitored()) {
+        PubSubService monitors = context.pubSub().scriptMonitors();
+        if (monitors.isMonitored()) {
             long now = context.wallClock().getAsLong();
-            context.pubSub().sendToMonitors(MonitorLineFormatter.of(command, database, "lua", now));
+            monitors.sendToMonitors(MonitorLineFormatter.of(command, database, "lua", now));
         }
     }
 

@@ -45,7 +45,7 @@ public final class KeyTracker implements KeyListener {
     /**
      * Creates a tracker without clients.
      *
-     * @param maxKeys returns the maximum number of tracked keys; 0 for no limit
+     * @param maxKeys returns the maximum number of tracked keys
      * @param maxBytes the maximum memory of the tracked keys, and also of the unsent invalidations
      */
     public KeyTracker(
@@ -175,7 +175,7 @@ public final class KeyTracker implements KeyListener {
     /** Invalidates the oldest keys while the table is too large. */
     public void enforceLimits() {
         long max = maxKeys.getAsLong();
-        while ((max > 0 && table.keys() > max) || table.bytes() > maxBytes) {
+        while (table.keys() > max || table.bytes() > maxBytes) {
             invalidateReaders(table.oldestKey(), null);
         }
     }

@@ -15,6 +15,7 @@ public final class PubSubService {
     private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
     private final Executor machineThread;
     private volatile boolean monitored;
+    private volatile PubSubService scriptMonitors = this;
     private @Nullable HostPort lastLeader;
 
     public PubSubService(Executor machineThread) {
@@ -36,6 +37,16 @@ public final class PubSubService {
     /** Whether a client has sent {@code MONITOR}. */
     public boolean isMonitored() {
         return monitored;
+    }
+
+    /** Returns the service whose {@code MONITOR} clients see the commands of this group's scripts. */
+    public PubSubService scriptMonitors() {
+        return scriptMonitors;
+    }
+
+    /** Shows the commands of a shard's scripts to the {@code MONITOR} clients of the default group. */
+    public void showScriptsTo(PubSubService home) {
+        scriptMonitors = home;
     }
 
     /** Sends a line that describes a command to all {@code MONITOR} clients. */
