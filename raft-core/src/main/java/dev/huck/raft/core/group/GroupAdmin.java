@@ -221,6 +221,7 @@ final class GroupAdmin {
     }
 
     /** Starts a change on the thread for groups, with the latest directory. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private CompletionStage<Void> run(Function<GroupDirectory, CompletionStage<?>> change) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         unfinished.add(result);

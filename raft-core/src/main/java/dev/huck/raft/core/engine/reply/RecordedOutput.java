@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
     private static final byte[] NO_BYTES = {};
-    private static final Runnable NO_TASK = () -> {};
 
     /** The memory of an output beside its bytes. */
     private static final int OVERHEAD_BYTES = 48;
@@ -32,7 +31,7 @@ public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
     }
 
     public RecordedOutput(Type type, byte[] bytes) {
-        this(type, bytes, NO_TASK);
+        this(type, bytes, () -> {});
     }
 
     public static RecordedOutput empty(Type type) {

@@ -166,10 +166,10 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
     public boolean knows(Command command) {
         ConnectionRouter routed = router;
         Machine machine = routed == null ? null : routed.selectedMachine();
-        return machine == null || machine.commands().specs().isEmpty()
-                ? ask(handler -> handler.knows(command))
-                : machine.commands().contains(command.name())
-                        || home.context().commands().lookUp(command).isBuiltIn();
+        if (machine == null || machine.commands().specs().isEmpty()) {
+            return ask(handler -> handler.knows(command));
+        }
+        return machine.commands().contains(command.name()) || home.context().commands().lookUp(command).isBuiltIn();
     }
 
     @Override

@@ -169,7 +169,7 @@ public final class ScheduledBackups implements Backups {
         boolean isLastRound = false;
         while (!isLastRound) {
             isLastRound = home.isStopped();
-            for (GroupBackups group : groups) {
+            for (GroupBackups group : List.copyOf(groups)) {
                 boolean hasEnded = group.isStopped() && !group.equals(home);
                 group.archive(cluster);
                 if (hasEnded) {

@@ -18,9 +18,15 @@ public final class ReplicaFile {
     private static final String NAME = "replica";
     private static final String TEMPORARY = "replica.tmp";
     private static final int MAX_BYTES = 1 << 10;
-    private static final Pattern CONTENT = Pattern.compile(
-            "group ([\\w-]+)\nid (\\d{1,18})\nkind ([\\w-]+)\nreplica (\\d{1,18})\nfounder (true|false)\n"
-                    + "cluster ([0-9a-f]{1,16})\ncrc32c \\w+\n");
+    private static final Pattern CONTENT = Pattern.compile("""
+            group ([\\w-]+)
+            id (\\d{1,18})
+            kind ([\\w-]+)
+            replica (\\d{1,18})
+            founder (true|false)
+            cluster ([0-9a-f]{1,16})
+            crc32c \\w+
+            """);
 
     private ReplicaFile() {}
 

@@ -41,7 +41,7 @@ class GroupFormatsFuzzTest {
             2,
             true,
             false,
-            new ReadOptions(Consistency.values()[0], null, 7));
+            new ReadOptions(Consistency.LOW, null, 7));
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("huck.seed", 1));
 
@@ -114,7 +114,9 @@ class GroupFormatsFuzzTest {
         out.tracking(new TrackingOptions(List.of(new byte[3]), true, (sink, keys) -> {}));
         out.outputs(List.of(RecordedOutput.error("ERR x")));
         ByteBuffer taken = out.take();
-        return Arrays.copyOf(taken.array(), taken.limit());
+        byte[] bytes = new byte[taken.remaining()];
+        taken.get(bytes);
+        return bytes;
     }
 
     private static List<Object> read(byte[] messages) {
