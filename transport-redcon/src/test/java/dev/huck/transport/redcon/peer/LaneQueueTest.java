@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LaneQueueTest {
@@ -51,7 +52,7 @@ class LaneQueueTest {
             lane.poll();
             OutboundFrame urgent = frame(i % 2 == 0 ? 0 : 100, 100);
             lane.offer(urgent);
-            assertTrue(urgent.equals(lane.poll()) || urgent.equals(lane.poll()));
+            assertTrue(Stream.generate(lane::poll).limit(2).anyMatch(urgent::equals));
         }
     }
 
