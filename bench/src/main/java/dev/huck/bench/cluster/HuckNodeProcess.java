@@ -63,7 +63,8 @@ public final class HuckNodeProcess implements ServerUnderTest {
         try (Stream<Path> threads = Files.list(Path.of("/proc", "" + pid(), "task"))) {
             for (Path thread : threads.toList()) {
                 try {
-                    nanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+                    nanos += Long.parseLong(
+                            Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
                 } catch (IOException e) {
                     if (Files.exists(thread)) {
                         throw e;

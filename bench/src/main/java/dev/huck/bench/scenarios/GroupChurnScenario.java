@@ -37,9 +37,11 @@ final class GroupChurnScenario implements BenchmarkScenario {
 
             findings.accept(ScenarioResult.of("create a group, median of %,d".formatted(cycles), millis, "ms")
                     .atMost(500));
-            // The JVM starts and ends threads of its own, and the default group's log and its cache grow with each change.
-            findings.accept(ScenarioResult.of("more threads after all are dropped", growth.largest(NodeFootprint::threads), "")
-                    .atMost(8));
+            // The JVM starts and ends threads of its own, and the default group's log and its cache grow with each
+            // change.
+            findings.accept(
+                    ScenarioResult.of("more threads after all are dropped", growth.largest(NodeFootprint::threads), "")
+                            .atMost(8));
             findings.accept(ScenarioResult.of("more open files", growth.largest(NodeFootprint::openFiles), "")
                     .atMost(8));
             findings.accept(ScenarioResult.of("more live heap", growth.largest(NodeFootprint::liveHeapMb), "MB")
@@ -49,7 +51,8 @@ final class GroupChurnScenario implements BenchmarkScenario {
             long folders = growth.after().stream()
                     .mapToLong(NodeFootprint::replicaFolders)
                     .sum();
-            findings.accept(ScenarioResult.of("folders of replicas left", (double) folders, "").atMost(0));
+            findings.accept(ScenarioResult.of("folders of replicas left", (double) folders, "")
+                    .atMost(0));
         }
     }
 

@@ -81,8 +81,8 @@ final class ManyGroupsScenario implements BenchmarkScenario {
                 slowest = Math.max(slowest, millis);
             }
         }
-        findings.accept(
-                ScenarioResult.of("create a group, median", times.median(), "ms").atMost(500));
+        findings.accept(ScenarioResult.of("create a group, median", times.median(), "ms")
+                .atMost(500));
         findings.accept(ScenarioResult.of("create a group, slowest", slowest, "ms"));
     }
 

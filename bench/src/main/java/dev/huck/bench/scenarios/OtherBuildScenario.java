@@ -66,7 +66,8 @@ final class OtherBuildScenario implements BenchmarkScenario {
                 findings.accept(ScenarioResult.of(what, ofOwn.rates().median(), "/s")
                         .withBaseline(ofOther.rates().median())
                         .atLeast(0.97));
-                findings.accept(ScenarioResult.of("CPU time per " + what, ofOwn.cpuMicros().median(), "µs")
+                findings.accept(ScenarioResult.of(
+                                "CPU time per " + what, ofOwn.cpuMicros().median(), "µs")
                         .withBaseline(ofOther.cpuMicros().median()));
             }
         }

@@ -42,7 +42,8 @@ final class ShardCapacityScenario implements BenchmarkScenario {
             new ShardLayout(cluster, SHARDS).rebalance();
             try (RespTestClient client = cluster.nodes().get(0).connect()) {
                 long keys = fill(client);
-                Object stored = client.pipelineWithRetry(List.<Object[]>of(new Object[] {"DBSIZE"})).get(0);
+                Object stored = client.pipelineWithRetry(List.<Object[]>of(new Object[] {"DBSIZE"}))
+                        .get(0);
                 if (!(stored instanceof Long size && size >= keys)) {
                     throw new IOException(keys + " keys were acknowledged, but DBSIZE says " + stored);
                 }

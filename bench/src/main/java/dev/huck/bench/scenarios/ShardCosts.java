@@ -68,8 +68,9 @@ final class ShardCosts {
         HuckNodeProcess leader = layout.leaders().get(0);
         int leaderIndex = cluster.nodes().indexOf(leader);
         Cost direct = measure(context, cluster, leader.clusterAddress(), sets);
-        double followers = direct.micros().stream().mapToDouble(Double::doubleValue).sum()
-                - direct.micros().get(leaderIndex);
+        double followers =
+                direct.micros().stream().mapToDouble(Double::doubleValue).sum()
+                        - direct.micros().get(leaderIndex);
         findings.accept(
                 ScenarioResult.of("L: CPU time per SET, leader", direct.micros().get(leaderIndex), "µs"));
         findings.accept(ScenarioResult.of("F: CPU time per SET, one follower", followers / 2, "µs"));
@@ -81,7 +82,8 @@ final class ShardCosts {
         Await.retrying("node that routes", () -> LoadGenerator.run(warmUp, sets, cluster.resourceMonitor()));
         Cost routed = measure(context, cluster, router.address(), sets);
         double routing = routed.micros().get(cluster.nodes().indexOf(router));
-        double replicas = routed.micros().stream().mapToDouble(Double::doubleValue).sum() - routing;
+        double replicas =
+                routed.micros().stream().mapToDouble(Double::doubleValue).sum() - routing;
         findings.accept(ScenarioResult.of("R: CPU time per SET, node that only routes", routing, "µs"));
         findings.accept(ScenarioResult.of("S: CPU time per routed SET, all three replicas", replicas, "µs")
                 .withBaseline(followers + direct.micros().get(leaderIndex)));
@@ -101,7 +103,8 @@ final class ShardCosts {
                 CountingProtocol counted = new CountingProtocol(sets, new AtomicLong());
                 long before = loopbackBytes();
                 LoadResult done = LoadGenerator.run(load, counted, cluster.resourceMonitor());
-                double perRequest = (loopbackBytes() - before) / counted.requests().doubleValue();
+                double perRequest =
+                        (loopbackBytes() - before) / counted.requests().doubleValue();
                 bytes.add(perRequest - sets.maxRequestBytes() - REPLY_BYTES);
                 return done;
             });

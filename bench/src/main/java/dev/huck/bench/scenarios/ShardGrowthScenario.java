@@ -47,7 +47,8 @@ final class ShardGrowthScenario implements BenchmarkScenario {
             LoadResult before = LoadGenerator.runUntil(
                     half.spec(targets, context.seconds(UNDISTURBED_SECONDS)), () -> false, cluster.resourceMonitor());
             findings.accept(ScenarioResult.of("half load", rate / 2, "SET/s"));
-            findings.accept(ScenarioResult.of("slowest write, undisturbed", before.latency().max() / 1e3, "ms"));
+            findings.accept(ScenarioResult.of(
+                    "slowest write, undisturbed", before.latency().max() / 1e3, "ms"));
 
             ResourceMonitor monitor = cluster.resourceMonitor();
             long begin = System.nanoTime();
@@ -60,7 +61,8 @@ final class ShardGrowthScenario implements BenchmarkScenario {
             } catch (CompletionException e) {
                 throw new IOException("the cluster has not grown: " + e.getCause(), e);
             } finally {
-                grown.exceptionally(failure -> 0L).join(); // The thread must start no node after the cluster has stopped.
+                grown.exceptionally(failure -> 0L)
+                        .join(); // The thread must start no node after the cluster has stopped.
             }
         }
     }
@@ -87,9 +89,11 @@ final class ShardGrowthScenario implements BenchmarkScenario {
                         (double) (during.errors() + during.unanswered()),
                         "")
                 .atMost(0));
-        findings.accept(ScenarioResult.of("slowest write meanwhile", during.latency().max() / 1e3, "ms")
-                .atMost(500));
-        findings.accept(ScenarioResult.of("99th percentile meanwhile", during.latency().p99() / 1e3, "ms")
-                .withBaseline(before.latency().p99() / 1e3));
+        findings.accept(
+                ScenarioResult.of("slowest write meanwhile", during.latency().max() / 1e3, "ms")
+                        .atMost(500));
+        findings.accept(
+                ScenarioResult.of("99th percentile meanwhile", during.latency().p99() / 1e3, "ms")
+                        .withBaseline(before.latency().p99() / 1e3));
     }
 }

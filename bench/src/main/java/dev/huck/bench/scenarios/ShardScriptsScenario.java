@@ -39,8 +39,11 @@ final class ShardScriptsScenario implements BenchmarkScenario {
             List<AlternatingLoads.Load> loads = List.of(scripts(one), scripts(two));
             AlternatingLoads.measure(1, context.seconds(WARM_UP_SECONDS), loads);
             List<AlternatingLoads.Medians> medians =
-                AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-            findings.accept(ScenarioResult.of("busy scripts, two shards against one", medians.get(1).rate(), "/s")
+                    AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
+            findings.accept(ScenarioResult.of(
+                            "busy scripts, two shards against one",
+                            medians.get(1).rate(),
+                            "/s")
                     .withBaseline(medians.get(0).rate())
                     .atLeast(1.6));
         }

@@ -48,11 +48,12 @@ final class ShardThroughputScenario implements BenchmarkScenario {
             Consumer<ScenarioResult> findings)
             throws IOException {
         BenchmarkedHuckCluster sharded = layout.cluster();
-        AlternatingLoads.Load oneGroup = 
+        AlternatingLoads.Load oneGroup =
                 seconds -> LoadGenerator.run(SETS.spec(List.of(plain.address()), seconds), plain.resourceMonitor());
         AlternatingLoads.Load clusterPort = seconds -> {
-            List<String> leaders =
-                    layout.leaders().stream().map(HuckNodeProcess::clusterAddress).toList();
+            List<String> leaders = layout.leaders().stream()
+                    .map(HuckNodeProcess::clusterAddress)
+                    .toList();
             return LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor());
         };
         AlternatingLoads.Load usualPort =
@@ -61,15 +62,23 @@ final class ShardThroughputScenario implements BenchmarkScenario {
         AlternatingLoads.measure(2, context.seconds(WARM_UP_SECONDS / 2), loads);
         List<AlternatingLoads.Medians> medians =
                 AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-        findings.accept(ScenarioResult.of("three shards against one group, cluster port", medians.get(1).rate(), "SET/s")
+        findings.accept(ScenarioResult.of(
+                        "three shards against one group, cluster port",
+                        medians.get(1).rate(),
+                        "SET/s")
                 .withBaseline(medians.get(0).rate())
                 .atLeast(0.8));
-        findings.accept(ScenarioResult.of("three shards against one group, usual port", medians.get(2).rate(), "SET/s")
+        findings.accept(ScenarioResult.of(
+                        "three shards against one group, usual port",
+                        medians.get(2).rate(),
+                        "SET/s")
                 .withBaseline(medians.get(0).rate())
                 .atLeast(0.6));
-        findings.accept(ScenarioResult.of("CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
+        findings.accept(ScenarioResult.of(
+                        "CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
                 .withBaseline(medians.get(0).cpuMicros()));
-        findings.accept(ScenarioResult.of("CPU time per SET, usual port", medians.get(2).cpuMicros(), "µs")
-                .withBaseline(medians.get(0).cpuMicros()));
+        findings.accept(
+                ScenarioResult.of("CPU time per SET, usual port", medians.get(2).cpuMicros(), "µs")
+                        .withBaseline(medians.get(0).cpuMicros()));
     }
 }

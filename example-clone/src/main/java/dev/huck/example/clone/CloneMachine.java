@@ -89,7 +89,7 @@ public final class CloneMachine implements Machine {
     private final RedisImportCommands imports;
     private final RdbSyncCommand exports;
     private final CloneSharding sharding;
- private final CommandTable commands;
+    private final CommandTable commands;
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
 
@@ -112,7 +112,7 @@ public final class CloneMachine implements Machine {
         imports = new RedisImportCommands(database, readyKeys, scripts);
         exports = new RdbSyncCommand(database, scripts);
         redelivery = new PopRedelivery(database);
- sharding = new CloneSharding(database, scripts);
+        sharding = new CloneSharding(database, scripts);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth);
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
@@ -348,7 +348,7 @@ public final class CloneMachine implements Machine {
         new DumpRestoreCommands(database, readyKeys).declare(table);
         imports.declare(table);
         RdbSyncCommand.declare(table);
- sharding.declare(table);
+        sharding.declare(table);
         return table.build();
     }
 }

@@ -92,10 +92,13 @@ final class CloneSharding implements Sharding {
         long maxMemory = database.settings().maxMemory();
         Map<String, String> settings = new TreeMap<>(database.settings().all());
         settings.remove(ReplicatedSettings.HEAP_SIZE); // The nodes of each shard propose their own.
-        settings.put(ReplicatedSettings.MAX_MEMORY, Long.toString(maxMemory == 0 ? 0 : Math.max(1, maxMemory / shardsPerNode)));
+        settings.put(
+                ReplicatedSettings.MAX_MEMORY,
+                Long.toString(maxMemory == 0 ? 0 : Math.max(1, maxMemory / shardsPerNode)));
         settings.put(ReplicatedSettings.SHARD, new Shard(shard, shards).toString());
         ScriptCommands.CapturedScripts captured = scripts.capture();
-        List<Object> words = new ArrayList<>(List.of(settings.size(), captured.cache().loaded().size()));
+        List<Object> words = new ArrayList<>(
+                List.of(settings.size(), captured.cache().loaded().size()));
         settings.forEach((name, value) -> words.addAll(List.of(name, value)));
         words.addAll(captured.cache().loaded());
         words.addAll(captured.stored());
@@ -112,7 +115,8 @@ final class CloneSharding implements Sharding {
         for (int i = 2; i < firstScript; i += 2) {
             settings = settings.with(command.string(i), command.string(i + 1));
         }
-        scripts.replaceAll(arguments(command, firstScript, firstLibrary), arguments(command, firstLibrary, command.count()));
+        scripts.replaceAll(
+                arguments(command, firstScript, firstLibrary), arguments(command, firstLibrary, command.count()));
         database.configure(context, settings);
         reply.ok();
     }

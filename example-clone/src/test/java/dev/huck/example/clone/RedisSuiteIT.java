@@ -32,8 +32,8 @@ class RedisSuiteIT {
         RequiredPrograms.require("tclsh");
         String port = Integer.toString(Ports.free());
         // Other tests keep the CPUs busy, so a unit may take several times as long as it takes alone.
-        try (LauncherProcess suite =
-                new LauncherProcess("redis-suite", "--shards", Integer.toString(shards), "--port", port, "--timeout", "600")) {
+        try (LauncherProcess suite = new LauncherProcess(
+                "redis-suite", "--shards", Integer.toString(shards), "--port", port, "--timeout", "600")) {
             String printed = suite.readUntil("| all |");
             int skipped = printed.indexOf("SKIPPED: ");
             if (skipped >= 0) {

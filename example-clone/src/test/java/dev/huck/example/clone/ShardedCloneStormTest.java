@@ -22,8 +22,8 @@ class ShardedCloneStormTest {
         return Storm.of(CloneMachine::new)
                 .sharded()
                 .comparingStatesEvery(200)
-                .programs(random -> List.of(new ShardedKeysWorkload(
-                        new SplittableRandom(random.nextLong()), answered::add)));
+                .programs(random ->
+                        List.of(new ShardedKeysWorkload(new SplittableRandom(random.nextLong()), answered::add)));
     }
 
     @Test

@@ -156,12 +156,19 @@ final class ShardedKeysWorkload implements StormProgram {
 
     private Call mset(int key, String value) {
         return new Call(
-                Command.of("MSET", inUse.stream().flatMap(tag -> Stream.of(tag.key(key), value)).toArray()),
-                inUse.stream().map(tag -> new Part(tag, List.of(new Step(Verb.SET, key, value)), 0)).toList());
+                Command.of(
+                        "MSET",
+                        inUse.stream()
+                                .flatMap(tag -> Stream.of(tag.key(key), value))
+                                .toArray()),
+                inUse.stream()
+                        .map(tag -> new Part(tag, List.of(new Step(Verb.SET, key, value)), 0))
+                        .toList());
     }
 
     private static Call script(Tag tag, List<Step> appends) {
-        List<Step> steps = List.of(appends.get(0), appends.get(1), new Step(Verb.GET, 0, ""), new Step(Verb.GET, 1, ""));
+        List<Step> steps =
+                List.of(appends.get(0), appends.get(1), new Step(Verb.GET, 0, ""), new Step(Verb.GET, 1, ""));
         return new Call(
                 Command.of("EVAL", SCRIPT, 2, tag.key(0), tag.key(1), appends.get(0).value),
                 List.of(new Part(tag, steps, 2)));
@@ -190,7 +197,12 @@ final class ShardedKeysWorkload implements StormProgram {
     @Override
     public void receivedElements(int number, Command command, List<Result> elements, long nanos) {
         assertTrue(elements.stream().noneMatch(Result::isError), () -> command.name() + " returns " + elements);
-        record(number, elements.stream().map(each -> each instanceof Result.Nil ? null : each.asString()).toList(), nanos);
+        record(
+                number,
+                elements.stream()
+                        .map(each -> each instanceof Result.Nil ? null : each.asString())
+                        .toList(),
+                nanos);
     }
 
     private void record(int number, List<String> reply, long nanos) {
@@ -204,7 +216,8 @@ final class ShardedKeysWorkload implements StormProgram {
         answeredCommands.accept(call.command.name());
         int from = 0;
         for (Part part : call.parts) {
-            part.tag.history.add(new Operation<>(connection.called, nanos, part.steps, reply.subList(from, from + part.replies)));
+            part.tag.history.add(
+                    new Operation<>(connection.called, nanos, part.steps, reply.subList(from, from + part.replies)));
             from += part.replies;
         }
         checkIfAllAreRead();
@@ -267,7 +280,9 @@ final class ShardedKeysWorkload implements StormProgram {
             List<String> next = new ArrayList<>(state);
             List<String> outputs = new ArrayList<>();
             steps.forEach(step -> outputs.add(apply(step, next)));
-            return reply == null || reply.equals(outputs.subList(outputs.size() - reply.size(), outputs.size())) ? next : null;
+            return reply == null || reply.equals(outputs.subList(outputs.size() - reply.size(), outputs.size()))
+                    ? next
+                    : null;
         }
 
         private static String apply(Step step, List<String> values) {

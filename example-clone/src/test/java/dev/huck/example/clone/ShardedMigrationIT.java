@@ -55,7 +55,9 @@ class ShardedMigrationIT {
         RequiredPrograms.require("redis-server");
         cluster = new ClusterProcesses(folder, "--shards", "4", "--leader-patience", "15s");
         node = cluster.add();
-        await("the shards", () -> node.info("cluster").containsKey("shards") && node.ask("DBSIZE") instanceof Long ? node : null);
+        await(
+                "the shards",
+                () -> node.info("cluster").containsKey("shards") && node.ask("DBSIZE") instanceof Long ? node : null);
     }
 
     @AfterAll
@@ -92,7 +94,12 @@ class ShardedMigrationIT {
             int bus = Ports.free();
             ReferenceRedisServer master = new ReferenceRedisServer(
                     Files.createTempDirectory(folder, "master"),
-                    "--cluster-enabled", "yes", "--cluster-port", Integer.toString(bus), "--repl-backlog-size", "256mb");
+                    "--cluster-enabled",
+                    "yes",
+                    "--cluster-port",
+                    Integer.toString(bus),
+                    "--repl-backlog-size",
+                    "256mb");
             servers.add(master);
             ask(master, "CLUSTER", "SET-CONFIG-EPOCH", i + 1);
             ask(master, "CLUSTER", "ADDSLOTSRANGE", HashSlot.firstOf(i, MASTERS), HashSlot.firstOf(i + 1, MASTERS) - 1);
@@ -102,7 +109,9 @@ class ShardedMigrationIT {
             }
         }
         for (ReferenceRedisServer master : servers) {
-            await("the Redis Cluster", () -> ask(master, "CLUSTER", "INFO").contains("cluster_state:ok") ? master : null);
+            await(
+                    "the Redis Cluster",
+                    () -> ask(master, "CLUSTER", "INFO").contains("cluster_state:ok") ? master : null);
         }
     }
 
@@ -222,7 +231,13 @@ class ShardedMigrationIT {
         try (BackgroundProgram following = run("follow", servers.get(0).port(), "--replace");
                 RespTestClient target = connect(servers.get(1).port())) {
             following.awaitText("up to date");
-            ask(servers.get(0), "CLUSTER", "SETSLOT", 0, "MIGRATING", Objects.requireNonNull(target.call("CLUSTER", "MYID")));
+            ask(
+                    servers.get(0),
+                    "CLUSTER",
+                    "SETSLOT",
+                    0,
+                    "MIGRATING",
+                    Objects.requireNonNull(target.call("CLUSTER", "MYID")));
             following.assertExits(1, "the source moves slots");
         }
         assertEquals("OK", node.ask("IMPORT", "END"));

@@ -97,7 +97,8 @@ class NamespacesIT {
     }
 
     private static HttpRequest request(int node, String login, String method, String path, String form) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + node(node).address() + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://" + node(node).address() + path))
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .method(method, HttpRequest.BodyPublishers.ofString(form));
         if (!login.isEmpty()) {
@@ -168,7 +169,9 @@ class NamespacesIT {
                         return now.matches("[\\d.]+:\\d+") && !now.equals(address) ? now : null;
                     });
                     assertEquals("[blah hi]", ask(client, "set union /some/set /some/other/node"));
-                    assertEquals("[blah hi]", CoordinatorShell.text(java.call("set", "union", "/some/set", "/some/other/node")));
+                    assertEquals(
+                            "[blah hi]",
+                            CoordinatorShell.text(java.call("set", "union", "/some/set", "/some/other/node")));
                     assertTrue(ask(client, "lock get /job").contains("token " + lock.token()));
                     assertEquals("(nil)", ask(3, "lock get /job"));
                 } finally {
@@ -232,7 +235,8 @@ class NamespacesIT {
             assertTrue(nextEvent(changes).contains("inside"));
             assertStartsWith("405", http(3, "", "HEAD", root + "/locks/l", ""));
             assertTrue(http(3, "", "GET", "/page/data/coordinator", "").contains("web/lock"));
-            assertTrue(http(3, "", "GET", "/page/data/coordinator?view=web/lock", "").contains("/l"));
+            assertTrue(http(3, "", "GET", "/page/data/coordinator?view=web/lock", "")
+                    .contains("/l"));
             String session = http(3, "", "POST", root + "/sessions", "ttl=60").replaceAll(".*:\"(.*)\"}", "$1");
             assertStartsWith("200", http(1, "", "GET", root + "/sessions/" + session, ""));
             assertStartsWith("404", http(1, "", "GET", "/api/sessions/" + session, ""));
@@ -264,7 +268,8 @@ class NamespacesIT {
             try (RespTestClient clerk = connect(node)) {
                 assertEquals("OK", ask(clerk, "auth clerk secret"));
                 assertEquals("[shop]", ask(clerk, "list-namespaces"));
-                for (String line : List.of("ls", "follow /", "enter bank", "drop-namespace bank", "create-namespace x")) {
+                for (String line :
+                        List.of("ls", "follow /", "enter bank", "drop-namespace bank", "create-namespace x")) {
                     assertStartsWith("NOPERM", ask(clerk, line));
                 }
                 assertEquals("OK", ask(clerk, "enter shop"));
@@ -282,12 +287,19 @@ class NamespacesIT {
         String seed = "redis://" + login + "@" + node(3).address();
         try (HuckClient shop = HuckClient.builder().seed(seed).group("shop").build();
                 HuckClient bank = HuckClient.builder().seed(seed).group("bank").build();
-                HuckClient missing =
-                        HuckClient.builder().seed(node(3).address()).group("missing").build()) {
+                HuckClient missing = HuckClient.builder()
+                        .seed(node(3).address())
+                        .group("missing")
+                        .build()) {
             assertStartsWith("[v ", CoordinatorShell.text(shop.call("blob", "get", "/k")));
             assertThrows(RuntimeException.class, () -> shop.call("raft", "group", "use", "bank"));
-            assertStartsWith("NOPERM", assertThrows(RuntimeException.class, () -> bank.call("ls")).getMessage());
-            assertStartsWith("NOTFOUND", assertThrows(CommandException.class, () -> missing.call("ls")).getMessage());
+            assertStartsWith(
+                    "NOPERM",
+                    assertThrows(RuntimeException.class, () -> bank.call("ls")).getMessage());
+            assertStartsWith(
+                    "NOTFOUND",
+                    assertThrows(CommandException.class, () -> missing.call("ls"))
+                            .getMessage());
             try (ExactlyOnceClient once = shop.exactlyOnce()) {
                 assertEquals("[shop]", CoordinatorShell.text(once.send("list-namespaces")));
             }

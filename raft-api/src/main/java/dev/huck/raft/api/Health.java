@@ -66,7 +66,8 @@ public record Health(List<Check> checks) {
      * @return whether all checks other than {@link #SNAPSHOTS}, {@link #BACKUPS} and {@link #GROUPS} have passed
      */
     public boolean isReady() {
-        return without(SNAPSHOTS).without(BACKUPS).without(GROUPS).checks.stream().allMatch(Check::passed);
+        return without(SNAPSHOTS).without(BACKUPS).without(GROUPS).checks.stream()
+                .allMatch(Check::passed);
     }
 
     /**

@@ -112,7 +112,8 @@ public interface NodeDirectory extends AutoCloseable {
         if (name.equals(Groups.DEFAULT)) {
             return this;
         }
-        throw new HuckException.StartFailed("ERR there is no group '" + name + "' here, only the group 'default'", null);
+        throw new HuckException.StartFailed(
+                "ERR there is no group '" + name + "' here, only the group 'default'", null);
     }
 
     /** Closes the directory, so that the node can be started. Idempotent. */

@@ -580,8 +580,8 @@ public final class Options {
     public static final class Builder {
         private static final int MAX_ID_LENGTH = 255;
         private static final int MAX_EXPECTED_NODES = 99;
- private static final int MAX_SHARDS = 1024;
- private static final int MAX_PORT = 65535;
+        private static final int MAX_SHARDS = 1024;
+        private static final int MAX_PORT = 65535;
         /** The maximum length of a DNS label. */
         private static final int MAX_DISCOVERY_NAME_BYTES = 63;
 
@@ -649,8 +649,8 @@ public final class Options {
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
         private Map<String, Supplier<? extends Machine>> kinds = Map.of();
- private int shards;
- private int clusterPort;
+        private int shards;
+        private int clusterPort;
 
         private Builder() {}
 
@@ -1187,7 +1187,9 @@ public final class Options {
                     shards == 0 || redirect == Redirect.FORWARD,
                     "redirect must be forward in a cluster with shards: give cluster clients a clusterPort");
             check(
-                    clusterPort >= 0 && clusterPort <= MAX_PORT && (clusterPort == 0 || !address.endsWith(":" + clusterPort)),
+                    clusterPort >= 0
+                            && clusterPort <= MAX_PORT
+                            && (clusterPort == 0 || !address.endsWith(":" + clusterPort)),
                     "clusterPort must be a port other than the node's own, or 0 for none");
             check(snapshotsKept >= 1, "snapshotsKept must be at least 1");
             check(maxCommandBytes >= 1024 && maxCommandBytes <= 512 << 20, "maxCommandBytes must be 1 KiB to 512 MiB");

@@ -100,7 +100,8 @@ final class ShardedClusterClients {
         List<String> cli = List.of("stdbuf", "-oL", "redis-cli", "-c", "-u", "redis://" + node);
         String[] keys = taggedKeys(key);
         String increments = "INCR " + keys[0] + "\nINCR " + keys[1] + "\n";
-        String input = increments + "MULTI\n" + increments + "EXEC\nEVAL \"" + SCRIPT + "\" 2 " + String.join(" ", keys) + "\n";
+        String input = increments + "MULTI\n" + increments + "EXEC\nEVAL \"" + SCRIPT + "\" 2 " + String.join(" ", keys)
+                + "\n";
         expect(run(cli, input), "(-> Redirected.*\n)?1\n1\nOK\nQUEUED\nQUEUED\n2\n2\n6");
         List<String> subscribe = new ArrayList<>(cli);
         subscribe.addAll(List.of("SUBSCRIBE", key));
@@ -124,7 +125,8 @@ final class ShardedClusterClients {
      * which a master dies may never end.
      */
     private static void benchmark(String key, String node) throws Exception {
-        String command = "timeout 15 redis-benchmark --cluster -u redis://" + node + " -c 4 --csv -n " + BENCHMARK_REQUESTS;
+        String command =
+                "timeout 15 redis-benchmark --cluster -u redis://" + node + " -c 4 --csv -n " + BENCHMARK_REQUESTS;
         String output;
         do {
             output = run(List.of((command + " INCR " + key + ":{tag}").split(" ")), "");
@@ -140,7 +142,10 @@ final class ShardedClusterClients {
         try (AbstractPipeline pipeline = client.pipelined()) {
             List<Response<Long>> replies = List.of(pipeline.incr(keys[0]), pipeline.incr(keys[1]));
             pipeline.sync();
-            check("the pipeline", List.of(1L, 1L), replies.stream().map(Response::get).toList());
+            check(
+                    "the pipeline",
+                    List.of(1L, 1L),
+                    replies.stream().map(Response::get).toList());
         }
         try (Jedis master = new Jedis(client.getConnectionFromSlot(SlotHash.getSlot(key)));
                 Transaction transaction = master.multi()) {
@@ -181,8 +186,10 @@ final class ShardedClusterClients {
         RedisFuture<Long> first = connection.async().incr(keys[0]);
         RedisFuture<Long> second = connection.async().incr(keys[1]);
         check("the pipeline", List.of(1L, 1L), List.of(first.get(), second.get()));
-        RedisURI at = client.getPartitions().getMasterBySlot(SlotHash.getSlot(key)).getUri();
-        RedisCommands<String, String> master = connection.getConnection(at.getHost(), at.getPort()).sync();
+        RedisURI at =
+                client.getPartitions().getMasterBySlot(SlotHash.getSlot(key)).getUri();
+        RedisCommands<String, String> master =
+                connection.getConnection(at.getHost(), at.getPort()).sync();
         master.multi();
         master.incr(keys[0]);
         master.incr(keys[1]);
@@ -219,7 +226,10 @@ final class ShardedClusterClients {
         BatchOptions atomic = BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC);
         check("the transaction", List.of(2L, 2L), incrementBoth(client.createBatch(atomic), keys));
         List<Object> scriptKeys = List.of(keys[0], keys[1]);
-        check("the script", 6L, client.getScript().eval(key, RScript.Mode.READ_WRITE, SCRIPT, RScript.ReturnType.VALUE, scriptKeys));
+        check(
+                "the script",
+                6L,
+                client.getScript().eval(key, RScript.Mode.READ_WRITE, SCRIPT, RScript.ReturnType.VALUE, scriptKeys));
         CompletableFuture<String> received = new CompletableFuture<>();
         RTopic topic = client.getTopic(key);
         topic.addListener(String.class, (channel, message) -> received.complete(message));

@@ -56,7 +56,11 @@ class ShardedClusterClientsIT {
             cluster.awaitVoters(3);
             awaitMasters(survivor, 3);
             Await.until("two leaders on each node", () -> leaders(survivor).equals(List.of(2L, 2L, 2L)));
-            startClients(survivor, Stream.of(survivor, drained, killed).map(clusterAddresses::get).toList());
+            startClients(
+                    survivor,
+                    Stream.of(survivor, drained, killed)
+                            .map(clusterAddresses::get)
+                            .toList());
             endPhase("start", survivor, FailoverPhase.HAND_OVER);
 
             addNode(cluster);
@@ -131,7 +135,9 @@ class ShardedClusterClientsIT {
     private void awaitMasters(NodeProcess node, int count) throws Exception {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!node.ask("CLUSTER", "INFO").toString().contains("cluster_size:" + count + "\r")) {
-            assertTrue(System.nanoTime() < end, "expected " + count + " nodes with slots: " + node.ask("CLUSTER", "NODES"));
+            assertTrue(
+                    System.nanoTime() < end,
+                    "expected " + count + " nodes with slots: " + node.ask("CLUSTER", "NODES"));
             Thread.sleep(250);
         }
     }
@@ -152,9 +158,15 @@ class ShardedClusterClientsIT {
             String client = run.row.client();
             System.out.printf(
                     "%-9s %-15s %4d writes, longest gap %5s ms, %d errors %s%n",
-                    name, client, stats.done, stats.gap(), stats.errors.size(), stats.errors.stream().distinct().limit(3).toList());
+                    name,
+                    client,
+                    stats.done,
+                    stats.gap(),
+                    stats.errors.size(),
+                    stats.errors.stream().distinct().limit(3).toList());
             if (!name.equals("kill")) {
-                expectations.add(() -> assertEquals(List.of(), stats.errors, client + " at: " + name + " " + run.warnings()));
+                expectations.add(
+                        () -> assertEquals(List.of(), stats.errors, client + " at: " + name + " " + run.warnings()));
             }
         }
         phase = next;
@@ -163,7 +175,8 @@ class ShardedClusterClientsIT {
     /** The check asks one node after the other, so it fails if a shard changes its leader meanwhile. */
     private void awaitClusterCheck(NodeProcess node) throws Exception {
         Await.until("redis-cli --cluster check to pass", () -> {
-            String report = RedisCliProcessClientFactory.run(List.of("redis-cli", "--cluster", "check", clusterAddresses.get(node)), "");
+            String report = RedisCliProcessClientFactory.run(
+                    List.of("redis-cli", "--cluster", "check", clusterAddresses.get(node)), "");
             boolean passes = report.contains("[OK] All nodes agree about slots configuration")
                     && report.contains("[OK] All 16384 slots covered")
                     && !report.contains("[ERR]")
@@ -182,15 +195,22 @@ class ShardedClusterClientsIT {
         Map<String, Integer> increments = new HashMap<>();
         if (node.ask(command.toArray()) instanceof List<?> values) {
             for (int i = 0; i < values.size(); i++) {
-                String number = command.get(i + 1).toString().substring(run.key.length() + 1).split(":", 2)[0];
+                String number = command.get(i + 1)
+                        .toString()
+                        .substring(run.key.length() + 1)
+                        .split(":", 2)[0];
                 increments.merge(number, Integer.parseInt(values.get(i).toString()), Integer::sum);
             }
         }
-        int expected = run.row.client().equals(ShardedClusterClients.BENCHMARK) ? ShardedClusterClients.BENCHMARK_REQUESTS : 1;
-        int lost = run.countLost(
-                increments.keySet().stream().filter(number -> increments.get(number) >= expected).toList());
-        long repeated = increments.values().stream().filter(count -> count > expected).count();
-        System.out.printf("%-15s %4d stored, %d lost, %d repeated%n", run.row.client(), increments.size(), lost, repeated);
+        int expected =
+                run.row.client().equals(ShardedClusterClients.BENCHMARK) ? ShardedClusterClients.BENCHMARK_REQUESTS : 1;
+        int lost = run.countLost(increments.keySet().stream()
+                .filter(number -> increments.get(number) >= expected)
+                .toList());
+        long repeated =
+                increments.values().stream().filter(count -> count > expected).count();
+        System.out.printf(
+                "%-15s %4d stored, %d lost, %d repeated%n", run.row.client(), increments.size(), lost, repeated);
         expectations.add(() -> assertEquals(0, lost, run.row.client() + " has lost writes"));
     }
 }

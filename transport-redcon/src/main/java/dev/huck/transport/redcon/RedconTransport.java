@@ -134,7 +134,8 @@ final class RedconTransport implements Transport {
         this.movingNotifier = new MovingPushMessageSender(clients, options.redirect());
         this.commands = new RespConnectionCommands(clients, options, this::leads, this::disconnectClientsOf);
         this.port = bind(wanted, host);
- this.clusterPort = options.clusterPort() == 0 ? null : bind(new HostPort(wanted.host(), options.clusterPort()), host);
+        this.clusterPort =
+                options.clusterPort() == 0 ? null : bind(new HostPort(wanted.host(), options.clusterPort()), host);
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()
                 && !host.equals(InetAddress.getLoopbackAddress());
@@ -238,9 +239,9 @@ final class RedconTransport implements Transport {
                 this::onPeerHeard);
         protocols.forEach(protocol -> protocol.transportStarted(engine));
         port.config().setAutoRead(true);
- if (clusterPort != null) {
- clusterPort.config().setAutoRead(true);
- }
+        if (clusterPort != null) {
+            clusterPort.config().setAutoRead(true);
+        }
     }
 
     @Override
@@ -406,9 +407,9 @@ final class RedconTransport implements Transport {
         }
         clients.stop();
         port.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
- if (clusterPort != null) {
- clusterPort.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
- }
+        if (clusterPort != null) {
+            clusterPort.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        }
         accepted.forEach(RedconTransport::end);
         controlLinks.values().forEach(PeerLink::close);
         links.values().forEach(PeerLink::close);

@@ -22,7 +22,8 @@ public final class GroupClient implements AutoCloseable {
      */
     public double run(String... arguments) throws IOException {
         long begin = System.nanoTime();
-        Object[] words = Stream.concat(Stream.of("RAFT", "GROUP"), Stream.of(arguments)).toArray();
+        Object[] words =
+                Stream.concat(Stream.of("RAFT", "GROUP"), Stream.of(arguments)).toArray();
         if (wire.call(words) instanceof RespTestClient.ErrorReply error) {
             throw new IOException("RAFT GROUP " + String.join(" ", arguments) + ": " + error.message());
         }

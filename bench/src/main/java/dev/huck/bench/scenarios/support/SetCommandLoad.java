@@ -88,16 +88,6 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
 
     private LoadSpec spec(List<String> targets, boolean fill, double warmUp, double seconds) {
         return new LoadSpec(
-                targets,
-                connections,
-                pipeline,
-                LoadOperationMix.SET,
-                size,
-                keys,
-                fill,
-                warmUp,
-                seconds,
-                rate,
-                null);
+                targets, connections, pipeline, LoadOperationMix.SET, size, keys, fill, warmUp, seconds, rate, null);
     }
 }

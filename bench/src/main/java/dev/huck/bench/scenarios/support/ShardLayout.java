@@ -30,7 +30,8 @@ public record ShardLayout(BenchmarkedHuckCluster cluster, int count) {
         int nodes = cluster.nodes().size();
         List<HuckNodeProcess> leaders = leaders();
         return hasAllReplicas()
-                && leaders.stream().allMatch(node -> Collections.frequency(leaders, node) <= (count + nodes - 1) / nodes);
+                && leaders.stream()
+                        .allMatch(node -> Collections.frequency(leaders, node) <= (count + nodes - 1) / nodes);
     }
 
     private boolean hasAllReplicas() throws IOException {
@@ -82,8 +83,9 @@ public record ShardLayout(BenchmarkedHuckCluster cluster, int count) {
 
     /** Returns, for each shard, a protocol that sets those keys of a load that the shard has. */
     public List<LoadProtocol> setsByShard(SetCommandLoad load) throws IOException {
-        List<LongStream.Builder> numbers =
-                IntStream.range(0, count).mapToObj(shard -> LongStream.builder()).toList();
+        List<LongStream.Builder> numbers = IntStream.range(0, count)
+                .mapToObj(shard -> LongStream.builder())
+                .toList();
         try (RespTestClient client = cluster.nodes().get(0).connect()) {
             for (long next = 0; next < load.keys(); ) {
                 List<Object[]> questions = LongStream.range(next, Math.min(load.keys(), next + KEYS_PER_PIPELINE))

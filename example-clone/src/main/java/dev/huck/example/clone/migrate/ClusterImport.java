@@ -72,7 +72,8 @@ final class ClusterImport {
     /** Takes over from an earlier run, which has a position in every group. */
     void resume(List<RedisImportStatus> earlier) throws InterruptedException {
         for (int group = 0; group < sessions.size(); group++) {
-            MigrationPosition position = Objects.requireNonNull(sessions.get(group).resume(earlier.get(group)).position());
+            MigrationPosition position = Objects.requireNonNull(
+                    sessions.get(group).resume(earlier.get(group)).position());
             queues.get(group).resumeFrom(position);
             applied.put(group, position);
             begun.incrementAndGet();
@@ -156,14 +157,17 @@ final class ClusterImport {
 
     private boolean send(int group, Runnable onApplied) throws InterruptedException {
         MigrationBatchQueue queue = queues.get(group);
-        for (List<CommandBatch> next = queue.take(POLL_INTERVAL_MILLIS); next != null; next = queue.take(POLL_INTERVAL_MILLIS)) {
+        for (List<CommandBatch> next = queue.take(POLL_INTERVAL_MILLIS);
+                next != null;
+                next = queue.take(POLL_INTERVAL_MILLIS)) {
             if (!next.isEmpty()) {
                 begin();
             }
             if (hasBegun && !sessions.get(group).apply(next)) {
                 return false;
             }
-            MigrationPosition reached = next.isEmpty() ? null : next.get(next.size() - 1).position();
+            MigrationPosition reached =
+                    next.isEmpty() ? null : next.get(next.size() - 1).position();
             if (reached != null) {
                 applied.put(group, reached);
                 onApplied.run();

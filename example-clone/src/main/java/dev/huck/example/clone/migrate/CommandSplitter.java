@@ -58,8 +58,9 @@ final class CommandSplitter {
             return parts;
         }
         for (DatabaseCommand each : all) {
-            split(each.database(), each.command()).forEach((group, command) -> parts.computeIfAbsent(group, none -> new ArrayList<>())
-                    .add(new DatabaseCommand(shards == 0 ? each.database() : 0, command)));
+            split(each.database(), each.command())
+                    .forEach((group, command) -> parts.computeIfAbsent(group, none -> new ArrayList<>())
+                            .add(new DatabaseCommand(shards == 0 ? each.database() : 0, command)));
         }
         return parts;
     }
@@ -114,12 +115,15 @@ final class CommandSplitter {
         } else if (Arrays.stream(slots).allMatch(slot -> slot == slots[0])) {
             return Map.of(groupOf(slots[0]), command);
         } else if (width == null) {
-            throw refusal(command, "with keys in several slots, which a cluster with shards refuses: give such keys the same"
-                    + " hash tag, or use a cluster without shards");
+            throw refusal(
+                    command,
+                    "with keys in several slots, which a cluster with shards refuses: give such keys the same"
+                            + " hash tag, or use a cluster without shards");
         }
         Map<Integer, List<byte[]>> words = new TreeMap<>();
         for (int at = 0; at < slots.length * width; at++) {
-            words.computeIfAbsent(groupOf(slots[at / width]), none -> new ArrayList<>()).add(command.bytes(at));
+            words.computeIfAbsent(groupOf(slots[at / width]), none -> new ArrayList<>())
+                    .add(command.bytes(at));
         }
         // A server replicates MSETNX only if it has set all keys.
         String name = command.name().equals("msetnx") ? "mset" : command.name();

@@ -21,16 +21,18 @@ final class DisjointFilesCheck {
     void useSlot(RedisDataFiles file, int slot) {
         RedisDataFiles owner = owners.computeIfAbsent(slot, none -> file);
         if (!owner.equals(file)) {
-            throw new MigrationException(owner + " and " + file + " both have keys of slot " + slot + ", so they may have the same"
-                    + " keys: name one file for each master or shard, or import the dumps one by one with --merge");
+            throw new MigrationException(
+                    owner + " and " + file + " both have keys of slot " + slot + ", so they may have the same"
+                            + " keys: name one file for each master or shard, or import the dumps one by one with --merge");
         }
     }
 
     /** Records a {@code FUNCTION} command of a file. */
     void useFunction(RedisDataFiles file, Command function) {
         if (function.count() < 2 || !function.is(0, "load")) {
-            throw new MigrationException(file + " deletes or restores functions, which would also act on those of the other"
-                    + " files: let Redis load it, send SAVE, and import that dump");
+            throw new MigrationException(
+                    file + " deletes or restores functions, which would also act on those of the other"
+                            + " files: let Redis load it, send SAVE, and import that dump");
         }
         String code = new String(function.bytes(function.count() - 1), StandardCharsets.ISO_8859_1);
         Matcher name = LIBRARY_NAME.matcher(code);
@@ -42,8 +44,9 @@ final class DisjointFilesCheck {
         librariesOfFile.forEach((name, library) -> {
             Library earlier = libraries.putIfAbsent(name, library);
             if (earlier != null && !earlier.code().equals(library.code())) {
-                throw new MigrationException(earlier.file() + " and " + library.file() + " have different versions of the library '"
-                        + name + "': import the dumps one by one with --merge, the one with the right version last");
+                throw new MigrationException(
+                        earlier.file() + " and " + library.file() + " have different versions of the library '" + name
+                                + "': import the dumps one by one with --merge, the one with the right version last");
             }
         });
         librariesOfFile.clear();

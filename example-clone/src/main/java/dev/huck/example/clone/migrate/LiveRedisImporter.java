@@ -42,14 +42,16 @@ final class LiveRedisImporter {
         this.groups = groups;
         this.commands = commands;
         this.printer = printer;
-        run = new ClusterImport(groups, existingData, source.layout(), source.servers().size());
+        run = new ClusterImport(
+                groups, existingData, source.layout(), source.servers().size());
     }
 
     void run() throws InterruptedException {
         List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
         if (existingData == ExistingDataPolicy.REFUSE && statuses.stream().anyMatch(RedisImportStatus::isImporting)) {
             resume(statuses);
-        } else if (existingData == ExistingDataPolicy.REFUSE && statuses.stream().anyMatch(RedisImportStatus::hasData)) {
+        } else if (existingData == ExistingDataPolicy.REFUSE
+                && statuses.stream().anyMatch(RedisImportStatus::hasData)) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT, "the cluster has data: add --replace to delete it");
         } else if (groups.size() > 1) {
@@ -76,13 +78,15 @@ final class LiveRedisImporter {
     private static void requireOneDatabase(SourceRedis server) {
         List<String> others = server.otherDatabases();
         if (!others.isEmpty()) {
-            throw new MigrationException(server + " has keys in " + String.join(", ", others) + ", but a cluster with shards has"
-                    + " only database 0: move or delete those keys, or use a cluster without shards");
+            throw new MigrationException(
+                    server + " has keys in " + String.join(", ", others) + ", but a cluster with shards has"
+                            + " only database 0: move or delete those keys, or use a cluster without shards");
         }
     }
 
     private void resume(List<RedisImportStatus> statuses) throws InterruptedException {
-        List<SourceRedis.ReplicationInfo> infos = source.servers().stream().map(SourceRedis::info).toList();
+        List<SourceRedis.ReplicationInfo> infos =
+                source.servers().stream().map(SourceRedis::info).toList();
         for (RedisImportStatus status : statuses) {
             MigrationPosition found = status.position();
             if (!status.isImporting()) {
@@ -101,7 +105,8 @@ final class LiveRedisImporter {
                 if (!infos.get(master).sharesHistoryWith(found.sources().get(master))) {
                     throw new MigrationException(
                             MigrationException.DATA_CONFLICT,
-                            "the cluster has a copy of another Redis than " + source.servers().get(master) + ", or has writes"
+                            "the cluster has a copy of another Redis than "
+                                    + source.servers().get(master) + ", or has writes"
                                     + " that this Redis lost in a restart or failover: add --replace to delete the copy, or"
                                     + " keep the copy with the command IMPORT END");
                 }
@@ -115,15 +120,19 @@ final class LiveRedisImporter {
     private RedisReplicationReader reader(int master) {
         SourceRedis server = source.servers().get(master);
         boolean isOneOfSeveral = source.servers().size() > 1;
-        CommandSplitter splitter =
-                new CommandSplitter(commands, groups.size() - 1, isOneOfSeveral ? slot -> source.requireSlot(master, slot) : null,
-                        ". The copy can't go on; --replace copies everything again");
+        CommandSplitter splitter = new CommandSplitter(
+                commands,
+                groups.size() - 1,
+                isOneOfSeveral ? slot -> source.requireSlot(master, slot) : null,
+                ". The copy can't go on; --replace copies everything again");
         RedisReplicationReader.CommandOutput output = (received, after) -> {
             List<DatabaseCommand> kept = new ArrayList<>();
             for (DatabaseCommand each : received) {
                 if (SLOT_COMMANDS.contains(each.command().name())) {
-                    throw SourceMasters.movesSlots(server + " has sent '" + each.command().name() + "'");
-                } else if (master == 0 || !each.command().name().equals("function")) { // All masters have the same functions.
+                    throw SourceMasters.movesSlots(
+                            server + " has sent '" + each.command().name() + "'");
+                } else if (master == 0
+                        || !each.command().name().equals("function")) { // All masters have the same functions.
                     kept.add(each);
                 }
             }
@@ -164,7 +173,9 @@ final class LiveRedisImporter {
         boolean wasUpToDate = false;
         while (true) {
             source.watch();
-            long[] goals = source.servers().stream().mapToLong(LiveRedisImporter::offsetOf).toArray();
+            long[] goals = source.servers().stream()
+                    .mapToLong(LiveRedisImporter::offsetOf)
+                    .toArray();
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             boolean isKnown = hasAllDumps;
             long behind = 0;

@@ -66,10 +66,12 @@ public final class MigrationCli {
         System.exit(exitCode);
     }
 
-    private static void run(String program, String[] arguments, Supplier<CommandTable> commands) throws InterruptedException {
+    private static void run(String program, String[] arguments, Supplier<CommandTable> commands)
+            throws InterruptedException {
         boolean follows = program.equals("follow");
         boolean exports = program.equals("export");
-        CommandLine line = new CommandLine(follows ? follow() : exports ? export() : importing()).setExpandAtFiles(false);
+        CommandLine line =
+                new CommandLine(follows ? follow() : exports ? export() : importing()).setExpandAtFiles(false);
         ParseResult given = line.parseArgs(arguments);
         if (given.isUsageHelpRequested()) {
             line.setUsageHelpWidth(110).usage(System.out);
@@ -82,7 +84,8 @@ public final class MigrationCli {
             throw new MigrationException(MigrationException.USAGE, String.join(" and ", modes) + " exclude each other");
         }
         MigrationProgressPrinter printer = new MigrationProgressPrinter(System.out);
-        MigrationTargetClient cluster = new MigrationTargetClient(nodes(given, exports ? "from" : "to"), printer::print);
+        MigrationTargetClient cluster =
+                new MigrationTargetClient(nodes(given, exports ? "from" : "to"), printer::print);
         ExistingDataPolicy existingData = modes.contains("--replace")
                 ? ExistingDataPolicy.REPLACE
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
@@ -91,12 +94,13 @@ public final class MigrationCli {
             DumpExporter.export(cluster.withShards(), Path.of(names[0]), printer);
             return;
         } else if (!follows) {
-            List<RedisDataFiles> files = Arrays.stream(names).map(Path::of).map(RedisDataFiles::at).toList();
+            List<RedisDataFiles> files =
+                    Arrays.stream(names).map(Path::of).map(RedisDataFiles::at).toList();
             new RedisFileImporter(files, existingData, cluster.withShards(), commands, printer).run();
             return;
         }
-        SourceMasters source = SourceMasters.find(
-                new SourceRedis(ServerEndpoint.parse(names[0], REDIS_PORT, secret("FROM"), certificates(given, "--from"))));
+        SourceMasters source = SourceMasters.find(new SourceRedis(
+                ServerEndpoint.parse(names[0], REDIS_PORT, secret("FROM"), certificates(given, "--from"))));
         if (modes.contains("--switch")) {
             new MigrationSwitchover(source, cluster.withShards(), printer).run();
         } else if (modes.contains("--finish")) {
@@ -108,7 +112,8 @@ public final class MigrationCli {
 
     private static List<ServerEndpoint> nodes(ParseResult given, String side) {
         return Arrays.stream(given.matchedOptionValue("--" + side, new String[] {"127.0.0.1"}))
-                .map(node -> ServerEndpoint.parse(node, HUCK_PORT, secret(side.toUpperCase(Locale.ROOT)), certificates(given, "--" + side)))
+                .map(node -> ServerEndpoint.parse(
+                        node, HUCK_PORT, secret(side.toUpperCase(Locale.ROOT)), certificates(given, "--" + side)))
                 .toList();
     }
 

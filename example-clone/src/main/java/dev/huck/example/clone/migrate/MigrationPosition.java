@@ -16,7 +16,8 @@ record MigrationPosition(String layout, List<RedisReplicationPosition> sources) 
     /** Parses the result of {@link #toNote}. Returns null for the empty note of an incomplete copy. */
     static @Nullable MigrationPosition of(String note) {
         int colon = note.indexOf(':');
-        List<RedisReplicationPosition> sources = Arrays.stream(note.substring(colon + 1).split(",", -1))
+        List<RedisReplicationPosition> sources = Arrays.stream(
+                        note.substring(colon + 1).split(",", -1))
                 .map(RedisReplicationPosition::of)
                 .filter(Objects::nonNull)
                 .toList();

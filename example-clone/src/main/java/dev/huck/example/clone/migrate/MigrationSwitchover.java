@@ -134,7 +134,9 @@ final class MigrationSwitchover {
     private String undo() {
         return fences.size() == 1
                 ? fences.get(0).undo()
-                : fences.stream().map(fence -> fence.undo() + " at " + fence.server()).collect(Collectors.joining(", "));
+                : fences.stream()
+                        .map(fence -> fence.undo() + " at " + fence.server())
+                        .collect(Collectors.joining(", "));
     }
 
     /** Lets the source accept writes again, and returns a description of the source's resulting state. */
@@ -171,7 +173,8 @@ final class MigrationSwitchover {
     private List<RedisImportStatus> catchUp() throws InterruptedException {
         source.requireUnchanged();
         source.requireSameFunctions();
-        List<SourceRedis.ReplicationInfo> infos = source.servers().stream().map(SourceRedis::info).toList();
+        List<SourceRedis.ReplicationInfo> infos =
+                source.servers().stream().map(SourceRedis::info).toList();
         long start = System.nanoTime();
         List<RedisImportStatus> statuses = new ArrayList<>();
         while (statuses.size() < groups.size()) {
@@ -193,7 +196,8 @@ final class MigrationSwitchover {
     private long bytesBehind(RedisImportStatus status, List<SourceRedis.ReplicationInfo> infos) {
         MigrationPosition position = status.position();
         if (!status.isImporting()) {
-            throw new MigrationException("the cluster follows no Redis: run follow first, without --switch or --finish");
+            throw new MigrationException(
+                    "the cluster follows no Redis: run follow first, without --switch or --finish");
         } else if (!status.failure().isEmpty()) {
             throw new MigrationException(status.failure() + "; run follow again with --replace");
         } else if (position == null) {
@@ -205,8 +209,8 @@ final class MigrationSwitchover {
         for (int master = 0; master < infos.size(); master++) {
             RedisReplicationPosition reached = position.sources().get(master);
             if (!infos.get(master).sharesHistoryWith(reached)) {
-                throw new MigrationException("the cluster follows another Redis than " + source.servers().get(master)
-                        + ", or the source has restarted");
+                throw new MigrationException("the cluster follows another Redis than "
+                        + source.servers().get(master) + ", or the source has restarted");
             }
             behind += Math.max(0, infos.get(master).offset() - reached.offset());
         }
@@ -227,8 +231,11 @@ final class MigrationSwitchover {
     /** Completes a switchover that has opened the default group but not all shards. Returns false if there is none. */
     private boolean endRemainingShards() throws InterruptedException {
         List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
-        List<RedisImportStatus> remaining = statuses.stream().filter(RedisImportStatus::isImporting).toList();
-        if (statuses.get(0).isImporting() || remaining.isEmpty() || remaining.stream().anyMatch(status -> status.position() == null)) {
+        List<RedisImportStatus> remaining =
+                statuses.stream().filter(RedisImportStatus::isImporting).toList();
+        if (statuses.get(0).isImporting()
+                || remaining.isEmpty()
+                || remaining.stream().anyMatch(status -> status.position() == null)) {
             return false;
         }
         end(statuses);

@@ -32,8 +32,18 @@ final class MigrationTargetClient {
     private static final int MIN_COMMAND_BYTES = 1 << 10;
 
     /** Error codes that may disappear after a delay or at another node. */
-    private static final Set<String> TRANSIENT_ERRORS =
-            Set.of("TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "UNKNOWN", "MACHINE", "OOM", "STALE", "LOADING", "NOREPLICA");
+    private static final Set<String> TRANSIENT_ERRORS = Set.of(
+            "TRY",
+            "MOVED",
+            "READONLY",
+            "CLUSTERDOWN",
+            "BUSY",
+            "UNKNOWN",
+            "MACHINE",
+            "OOM",
+            "STALE",
+            "LOADING",
+            "NOREPLICA");
 
     /** The known nodes. The first node is the current one. */
     private final Deque<ServerEndpoint> nodes;
@@ -61,7 +71,8 @@ final class MigrationTargetClient {
 
     /** Returns this client of the default group, followed by a client for each shard, if the cluster has shards. */
     List<MigrationTargetClient> withShards() throws InterruptedException {
-        // A user without the permission for INFO can still use a cluster without shards; one with shards refuses that user.
+        // A user without the permission for INFO can still use a cluster without shards; one with shards refuses that
+        // user.
         Result info = retry(() -> {
             Result reply = connection().call("INFO", "cluster");
             return reply instanceof Result.Error error && error.message().startsWith("NOPERM") ? reply : checked(reply);
@@ -103,8 +114,8 @@ final class MigrationTargetClient {
             } catch (IOException e) {
                 String why = nodes.getFirst() + ": " + MigrationException.reason(e);
                 if (!wasReached && failures >= nodes.size()) {
-                    throw new MigrationException(
-                            "no node can be reached (" + why + "); start a node, or give its address with --to (export: --from)");
+                    throw new MigrationException("no node can be reached (" + why
+                            + "); start a node, or give its address with --to (export: --from)");
                 } else if (System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
                     throw new MigrationException("the cluster has accepted no request for " + RETRY_TIMEOUT.toMinutes()
                             + " minutes (" + why + ")");
@@ -213,7 +224,9 @@ final class MigrationTargetClient {
             throw new MigrationException(
                     code.equals("INUSE") ? MigrationException.DATA_CONFLICT : MigrationException.FAILED,
                     nodes.getFirst() + " answers: " + error.message()
-                            + (code.equals("NOAUTH") ? " Give the password in the node's URL, or in HUCK_TO_PASSWORD (export: HUCK_FROM_PASSWORD)." : ""));
+                            + (code.equals("NOAUTH")
+                                    ? " Give the password in the node's URL, or in HUCK_TO_PASSWORD (export: HUCK_FROM_PASSWORD)."
+                                    : ""));
         }
         return reply;
     }

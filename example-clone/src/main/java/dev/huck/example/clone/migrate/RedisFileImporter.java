@@ -116,7 +116,8 @@ final class RedisFileImporter {
                 printer.warn(files + " is only the base of Redis's append-only files. For the later writes, import the"
                         + " folder with the manifest");
             }
-            sum = new Contents(sum.keys() + dump.keys(), sum.expired() + dump.expired(), sum.commands() + log.commands());
+            sum = new Contents(
+                    sum.keys() + dump.keys(), sum.expired() + dump.expired(), sum.commands() + log.commands());
         }
         return sum;
     }
@@ -139,11 +140,12 @@ final class RedisFileImporter {
     /** Copies the data without the keys that expired before the given time, and describes what was copied. */
     private String copy(ClusterImport run, long expiredBefore, long keys) throws InterruptedException {
         CommandSplitter splitter = splitter(slot -> {});
-        CommandSink sink = each -> run.add(0, splitter.split(List.of(sources.size() > 1 ? replacing(each) : each)), null);
+        CommandSink sink =
+                each -> run.add(0, splitter.split(List.of(sources.size() > 1 ? replacing(each) : each)), null);
         RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, sink, warning -> {});
         AofToCommands log = new AofToCommands(sink);
-        Runnable report =
-                () -> printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));
+        Runnable report = () ->
+                printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));
         if (!run.copy(List.of(() -> sources.forEach(files -> files.read(dump, log))), () -> {}, report)) {
             throw new MigrationException("another client has sent IMPORT END");
         }

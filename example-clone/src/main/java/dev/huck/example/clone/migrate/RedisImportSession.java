@@ -123,8 +123,9 @@ final class RedisImportSession {
             String note = position == null ? "" : position.toNote();
             int piece = maxCommand - STEP_OVERHEAD_BYTES - note.length();
             if (piece <= 0 || note.length() > RedisImportCommands.MAX_NOTE_BYTES) {
-                throw new MigrationException("the source has too many masters for one command: raise --max-command at the"
-                        + " nodes, or import the masters' dumps");
+                throw new MigrationException(
+                        "the source has too many masters for one command: raise --max-command at the"
+                                + " nodes, or import the masters' dumps");
             }
             number++;
             int from = 0;

@@ -22,10 +22,13 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
             return new SourceMasters(List.of(given), null);
         }
         RedisClusterView view = given.clusterView();
-        boolean hasAllKeys = view.masters().stream().allMatch(master -> master.id().equals(view.ownMaster()));
+        boolean hasAllKeys =
+                view.masters().stream().allMatch(master -> master.id().equals(view.ownMaster()));
         List<SourceRedis> servers = hasAllKeys
                 ? List.of(given)
-                : view.masters().stream().map(master -> master.isMyself() ? given : server(given.server(), master)).toList();
+                : view.masters().stream()
+                        .map(master -> master.isMyself() ? given : server(given.server(), master))
+                        .toList();
         SourceMasters masters = new SourceMasters(servers, view);
         masters.requireUnchanged();
         return masters;
@@ -33,14 +36,16 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
 
     private static SourceRedis server(ServerEndpoint given, Master master) {
         boolean needsName = given.tls() != null && !master.hostname().isEmpty(); // Certificates rarely name addresses.
-        return new SourceRedis(given.at(needsName ? new HostPort(master.hostname(), master.address().port()) : master.address()));
+        return new SourceRedis(given.at(
+                needsName ? new HostPort(master.hostname(), master.address().port()) : master.address()));
     }
 
     /** Returns a digest of the assignment of slots to several masters; empty for one server. */
     String layout() {
         return view == null || servers.size() == 1
                 ? ""
-                : UUID.nameUUIDFromBytes(view.slots().toString().getBytes(StandardCharsets.US_ASCII)).toString();
+                : UUID.nameUUIDFromBytes(view.slots().toString().getBytes(StandardCharsets.US_ASCII))
+                        .toString();
     }
 
     /** Refuses a position that belongs to another assignment of slots. */
@@ -61,8 +66,9 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
     }
 
     static MigrationException movesSlots(String evidence) {
-        return new MigrationException("the source moves slots (" + evidence + "), so the copy could lack keys: wait until the"
-                + " move is complete, then run follow with --replace, and move no slots until the switch");
+        return new MigrationException(
+                "the source moves slots (" + evidence + "), so the copy could lack keys: wait until the"
+                        + " move is complete, then run follow with --replace, and move no slots until the switch");
     }
 
     /** Checks with every master that all slots are assigned, and still to the same masters. */
@@ -103,8 +109,9 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
         }
         for (int i = 0; servers.size() > 1 && i < servers.size(); i++) {
             if (!current.masters().get(i).id().equals(view.masters().get(i).id())) {
-                throw new MigrationException("a replica has taken over from the master " + servers.get(i) + ": run follow again"
-                        + " without --replace, with the address of any running node; it resumes from the new master");
+                throw new MigrationException(
+                        "a replica has taken over from the master " + servers.get(i) + ": run follow again"
+                                + " without --replace, with the address of any running node; it resumes from the new master");
             }
         }
     }
@@ -114,8 +121,9 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
         Set<String> copied = servers.size() == 1 ? Set.of() : servers.get(0).libraries();
         for (SourceRedis server : servers.subList(1, servers.size())) {
             if (!server.libraries().equals(copied)) {
-                throw new MigrationException("the masters " + servers.get(0) + " and " + server + " have different functions,"
-                        + " but the cluster has one set of functions: load the same libraries into all masters");
+                throw new MigrationException(
+                        "the masters " + servers.get(0) + " and " + server + " have different functions,"
+                                + " but the cluster has one set of functions: load the same libraries into all masters");
             }
         }
     }

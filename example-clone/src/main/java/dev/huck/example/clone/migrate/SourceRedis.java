@@ -68,7 +68,10 @@ final class SourceRedis {
 
     /** Returns the databases other than 0 that have keys, such as {@code db1}. */
     List<String> otherDatabases() {
-        return info("keyspace").keySet().stream().filter(name -> name.matches("db[1-9]\\d*")).sorted().toList();
+        return info("keyspace").keySet().stream()
+                .filter(name -> name.matches("db[1-9]\\d*"))
+                .sorted()
+                .toList();
     }
 
     boolean isClusterNode() {

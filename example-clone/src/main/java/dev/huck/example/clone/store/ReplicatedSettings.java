@@ -37,7 +37,7 @@ public record ReplicatedSettings(
         long redeliverAfter,
         long scriptMaxSteps,
         long scriptMaxMemory,
- Shard shard) {
+        Shard shard) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
@@ -47,13 +47,13 @@ public record ReplicatedSettings(
     public static final String REDELIVER_AFTER = "redeliver-after";
     private static final String SCRIPT_MAX_STEPS = "script-max-steps";
     private static final String SCRIPT_MAX_MEMORY = "script-max-memory";
- public static final String SHARD = "shard";
+    public static final String SHARD = "shard";
     /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
     static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
 
     /** The default is 10 eviction samples. Redis samples only 5 keys, but it also keeps a pool of good candidates. */
-    public static final ReplicatedSettings DEFAULT =
-            new ReplicatedSettings("", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000, 100_000_000_000L, 0, Shard.NONE);
+    public static final ReplicatedSettings DEFAULT = new ReplicatedSettings(
+            "", 0, EvictionPolicy.NOEVICTION, 10, 100, 0, 30_000, 100_000_000_000L, 0, Shard.NONE);
 
     private static final long MIN_SCRIPT_STEPS = 1_000_000;
     private static final int MAX_SAMPLES = 64;
@@ -134,7 +134,7 @@ public record ReplicatedSettings(
      * @throws CommandException with the error text of Redis if the value is invalid
      */
     public ReplicatedSettings with(String name, String value) {
- if (!all().containsKey(name) && !name.equals(SHARD)) {
+        if (!all().containsKey(name) && !name.equals(SHARD)) {
             throw new CommandException("ERR there is no such setting");
         }
         return new ReplicatedSettings(
@@ -147,7 +147,7 @@ public record ReplicatedSettings(
                 name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter,
                 name.equals(SCRIPT_MAX_STEPS) ? scriptSteps(value) : scriptMaxSteps,
                 name.equals(SCRIPT_MAX_MEMORY) ? size(name, value) : scriptMaxMemory,
- name.equals(SHARD) ? Shard.parse(value) : shard);
+                name.equals(SHARD) ? Shard.parse(value) : shard);
     }
 
     private static long scriptSteps(String value) {

@@ -23,7 +23,8 @@ class CommandSplitterTest {
 
     private static DatabaseCommand command(int database, String line) {
         String[] words = line.split(" ", -1);
-        return new DatabaseCommand(database, Command.of(words[0], Arrays.copyOfRange(words, 1, words.length, Object[].class)));
+        return new DatabaseCommand(
+                database, Command.of(words[0], Arrays.copyOfRange(words, 1, words.length, Object[].class)));
     }
 
     private List<String> split(int database, String line) {
@@ -40,7 +41,8 @@ class CommandSplitterTest {
     }
 
     private void assertRefused(int database, String line, String reason) {
-        String message = assertThrows(MigrationException.class, () -> split(database, line)).getMessage();
+        String message = assertThrows(MigrationException.class, () -> split(database, line))
+                .getMessage();
         assertTrue(message.contains(reason), message);
     }
 
@@ -83,6 +85,7 @@ class CommandSplitterTest {
         assertEquals(List.of(), queue.take(1));
         queue.add(0, List.of(command(0, "incr b")), new RedisReplicationPosition("x", 11, 0));
         CommandBatch batch = Objects.requireNonNull(queue.take(1)).get(0);
-        assertEquals("layout:x 11 0,y 20 0", Objects.requireNonNull(batch.position()).toNote());
+        assertEquals(
+                "layout:x 11 0,y 20 0", Objects.requireNonNull(batch.position()).toNote());
     }
 }

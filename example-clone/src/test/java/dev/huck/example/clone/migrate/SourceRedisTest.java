@@ -20,7 +20,9 @@ class SourceRedisTest {
                 c h:5@6 slave b 0 0 2 connected
                 """;
         RedisClusterView view = RedisClusterView.parse(nodes.formatted(""));
-        assertEquals(List.of(11, 16_373), view.slots().stream().map(BitSet::cardinality).toList());
+        assertEquals(
+                List.of(11, 16_373),
+                view.slots().stream().map(BitSet::cardinality).toList());
         assertEquals(new HostPort("::1", 3), view.masters().get(1).address());
         assertEquals("name", view.masters().get(1).hostname());
         assertEquals("a", view.ownMaster());

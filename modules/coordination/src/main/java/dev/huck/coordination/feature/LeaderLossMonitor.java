@@ -106,7 +106,8 @@ public final class LeaderLossMonitor {
         private final Set<Runnable> watches = new HashSet<>();
         private int secondsWithoutLeader;
         private @Nullable Client probe;
-        private CompletableFuture<Result> lastReply = CompletableFuture.completedFuture(new Result.Error("no probe yet"));
+        private CompletableFuture<Result> lastReply =
+                CompletableFuture.completedFuture(new Result.Error("no probe yet"));
 
         WatchedNamespace(Namespace namespace) {
             this.namespace = namespace;

@@ -65,8 +65,8 @@ final class ChangeStreamResource {
     }
 
     private Response open(Request request, boolean withChildren, long position) {
-        TreeChangeSubscriber reader =
-                new TreeChangeSubscriber(namespaces.changes(request), KeysHttpResource.path(request), withChildren, position);
+        TreeChangeSubscriber reader = new TreeChangeSubscriber(
+                namespaces.changes(request), KeysHttpResource.path(request), withChildren, position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 

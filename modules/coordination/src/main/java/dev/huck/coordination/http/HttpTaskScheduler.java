@@ -15,7 +15,7 @@ final class HttpTaskScheduler {
     private static final Logger log = LoggerFactory.getLogger(HttpTaskScheduler.class);
 
     private final Node node;
-    
+
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread created = new Thread(task, "huck-http");
         created.setDaemon(true);

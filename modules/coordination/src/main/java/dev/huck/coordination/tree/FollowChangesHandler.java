@@ -116,7 +116,8 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     private void read() {
         isReading = true;
         hasNewChanges = false;
-        client.send(namespace.consistencyAfterNotification(), filter.changesAfter(position)).thenAccept(this::sendChanges);
+        client.send(namespace.consistencyAfterNotification(), filter.changesAfter(position))
+                .thenAccept(this::sendChanges);
     }
 
     private synchronized void sendChanges(Result changes) {

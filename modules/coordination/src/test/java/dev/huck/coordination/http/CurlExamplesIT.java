@@ -248,7 +248,9 @@ class CurlExamplesIT {
         String there = ask(nodes.url(0, "/nothing"));
         assertTrue(there.startsWith("404 there is nothing here; try "), there);
         for (String path : there.substring(there.indexOf('/')).strip().split(", ")) {
-            String described = path.equals("/api/swagger.json") ? "/api/openapi.json" : path.replace("namespaces/*", "namespaces/{name}").replace("*", "{path}");
+            String described = path.equals("/api/swagger.json")
+                    ? "/api/openapi.json"
+                    : path.replace("namespaces/*", "namespaces/{name}").replace("*", "{path}");
             boolean isThePages = path.equals("/") || path.startsWith("/page/");
             assertTrue(isThePages || document.contains("\"" + described), path);
         }

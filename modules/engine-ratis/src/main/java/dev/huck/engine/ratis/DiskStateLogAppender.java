@@ -29,7 +29,8 @@ final class DiskStateLogAppender extends RatisLogAppender {
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         FollowerInfo follower = getFollower();
-        // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks. In other
+        // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks. In
+        // other
         // groups a join must begin with the latest snapshot, if any: see ReplicaMembershipChanger.
         if (ReplicaIdentityFile.isDefaultGroup(getServer().getMemberId().getGroupId())
                 || getServer().getStateMachine().getLatestSnapshot() == null) {

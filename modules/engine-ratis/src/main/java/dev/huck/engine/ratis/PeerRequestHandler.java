@@ -32,8 +32,7 @@ record PeerRequestHandler(Transport transport, Consumer<byte[]> frames) {
     }
 
     static Message frame(byte[] frame) {
-        return Message.valueOf(
-                ByteString.copyFrom(new byte[] {FRAME}).concat(UnsafeByteOperations.unsafeWrap(frame)));
+        return Message.valueOf(ByteString.copyFrom(new byte[] {FRAME}).concat(UnsafeByteOperations.unsafeWrap(frame)));
     }
 
     static Message supportsGroups() {

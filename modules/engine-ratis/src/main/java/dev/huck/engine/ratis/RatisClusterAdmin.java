@@ -249,7 +249,8 @@ final class RatisClusterAdmin implements ClusterAdmin {
         NodeStatus status = status();
         List<CompletableFuture<Map.Entry<String, String>>> states = status.members().stream()
                 .map(member -> responds(member)
-                        .thenApply(responds -> Map.entry(member.address(), responds ? role(member, status) : "Timeout")))
+                        .thenApply(
+                                responds -> Map.entry(member.address(), responds ? role(member, status) : "Timeout")))
                 .toList();
         return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> states.stream()
@@ -260,7 +261,8 @@ final class RatisClusterAdmin implements ClusterAdmin {
 
     private CompletableFuture<Boolean> responds(MemberInfo member) {
         if (member.storeId() == folder.name().store() || isUnresponsive(member.storeId())) {
-            return CompletableFuture.completedFuture(member.storeId() == folder.name().store());
+            return CompletableFuture.completedFuture(
+                    member.storeId() == folder.name().store());
         }
         RatisMemberId name = new RatisMemberId(member.storeId(), member.address(), member.id());
         return requireWired(parts).ratis().responds(name.peer(!member.voter()));

@@ -213,8 +213,9 @@ final class RatisDivision {
      * election.
      */
     void stepDown() throws IOException {
-        server.local().transferLeadership(new TransferLeadershipRequest(
-                client, self, group, callIds.incrementAndGet(), successor(), unresponsiveAfterMillis));
+        server.local()
+                .transferLeadership(new TransferLeadershipRequest(
+                        client, self, group, callIds.incrementAndGet(), successor(), unresponsiveAfterMillis));
     }
 
     /**

@@ -62,7 +62,8 @@ final class RatisGroupEngine implements GroupEngine {
                             .flatMap(each -> each.join().stream())
                             .toList();
                     if (answers.isEmpty()) {
-                        throw new HuckException.Busy("BUSY this node does not know the members at the moment; try again");
+                        throw new HuckException.Busy(
+                                "BUSY this node does not know the members at the moment; try again");
                     }
                     if (!older.isEmpty()) {
                         throw new HuckException.Rejected("ERR the first group needs all nodes to be up, and to run a"
@@ -96,7 +97,8 @@ final class RatisGroupEngine implements GroupEngine {
 
     @Override
     public @Nullable RunningReplica open(ReplicaSetup setup) {
-        // The limit was checked on another node, which may have more memory. One more replica may run, because the limit
+        // The limit was checked on another node, which may have more memory. One more replica may run, because the
+        // limit
         // does not count a replica that is moving away.
         if (home.server().replicaCount() > maxReplicasPerNode()) {
             throw new HuckException.StartFailed(

@@ -251,7 +251,8 @@ final class RatisMembershipChanger {
                 refuseDuplicateIdOrAddress(name, learnerFlags(group.getPeers()).keySet());
                 refuseDuplicateIdOrAddress(name, planned.keySet());
                 if (!remoteInfo.getGroup().getGroupId().equals(group.getGroupId())) {
-                    String refusal = ratis.server().invite(address, remoteInfo.getGroup().getGroupId(), invitation);
+                    String refusal =
+                            ratis.server().invite(address, remoteInfo.getGroup().getGroupId(), invitation);
                     if (refusal.isEmpty()) {
                         throw new IOException("it has not been started again");
                     }

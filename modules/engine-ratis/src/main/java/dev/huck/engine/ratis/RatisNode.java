@@ -127,8 +127,8 @@ final class RatisNode extends AbstractNode {
             Transport transport = environment.openTransport();
             MachineSource machines = MachineSource.open(setup.machine(), environment);
             toClose = machines;
-            SnapshotStore snapshots = new RatisStorageRecovery(environment, options, transport, machines)
-                    .recoverReplica(identity, isNew);
+            SnapshotStore snapshots =
+                    new RatisStorageRecovery(environment, options, transport, machines).recoverReplica(identity, isNew);
             RatisNode node = new RatisNode(
                     options, environment, transport, machines, identity, snapshots, new Parent(setup, home));
             if (isNew && unclaimedIn != null) {
@@ -184,9 +184,13 @@ final class RatisNode extends AbstractNode {
         this.ratis = new RatisDivision(server, identity, options);
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         RatisAgreedConfiguration agreed = new RatisAgreedConfiguration(
-                options, name.store(), machine.versions(), newest == null ? Configuration.EMPTY : newest.configuration());
+                options,
+                name.store(),
+                machine.versions(),
+                newest == null ? Configuration.EMPTY : newest.configuration());
         this.founder = identity instanceof NodeIdentityFile file
-                ? new ClusterInvitationHandler(options, (FileSystemDisk) environment.disk(), file, snapshots, this::fail)
+                ? new ClusterInvitationHandler(
+                        options, (FileSystemDisk) environment.disk(), file, snapshots, this::fail)
                 : null;
         this.adminThread = parent == null
                 ? environment.newThread("members")
@@ -247,8 +251,7 @@ final class RatisNode extends AbstractNode {
         clients.start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
         monitor.execute(
-                new RatisFollowerMonitor(
-                        monitor, ratis, clients::client, replication::writeEmptyEntry, restart)
+                new RatisFollowerMonitor(monitor, ratis, clients::client, replication::writeEmptyEntry, restart)
                         ::checkPeriodically);
     }
 

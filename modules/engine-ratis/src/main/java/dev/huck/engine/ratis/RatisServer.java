@@ -95,8 +95,7 @@ final class RatisServer {
             server.start();
         } catch (IOException | RuntimeException e) {
             throw new HuckException.StartFailed(
-                    "ERR Ratis can't start, at port " + GrpcConfigKeys.Server.port(properties) + ": "
-                            + rootMessage(e),
+                    "ERR Ratis can't start, at port " + GrpcConfigKeys.Server.port(properties) + ": " + rootMessage(e),
                     e);
         }
     }

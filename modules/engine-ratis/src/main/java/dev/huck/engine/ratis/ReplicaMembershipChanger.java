@@ -70,7 +70,8 @@ record ReplicaMembershipChanger(
 
     private CompletionStage<Long> snapshotIfAnyReturns(
             Map<RatisMemberId, Boolean> before, Map<RatisMemberId, Boolean> after, long index) {
-        if (after.keySet().stream().noneMatch(each -> !before.containsKey(each) && applier.hasBeenMember(each.peerId()))) {
+        if (after.keySet().stream()
+                .noneMatch(each -> !before.containsKey(each) && applier.hasBeenMember(each.peerId()))) {
             return CompletableFuture.completedFuture(index);
         }
         return snapshots.take().thenApply(saved -> {

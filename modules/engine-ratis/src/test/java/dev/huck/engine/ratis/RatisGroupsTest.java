@@ -205,7 +205,8 @@ class RatisGroupsTest {
         Objects.requireNonNull(nodes.remove("a")).close();
         for (String group : groups) {
             assertTrue(
-                    status("b", group).role() == Role.LEADER || status("c", group).role() == Role.LEADER,
+                    status("b", group).role() == Role.LEADER
+                            || status("c", group).role() == Role.LEADER,
                     group + " was not handed over");
         }
 
@@ -262,7 +263,9 @@ class RatisGroupsTest {
         startCluster("a", "b", "c", "d");
         await(node("a").groups().create("orders", "large", List.of("a", "b", "c")));
         kill("c");
-        assertEquals(LARGE_REPLY_BYTES, send("d", "orders", "large").orThrow().asString().length());
+        assertEquals(
+                LARGE_REPLY_BYTES,
+                send("d", "orders", "large").orThrow().asString().length());
 
         await(node("b").groups().drain("c"));
         assertEquals(3, status("d", "orders").members().size());
@@ -313,7 +316,11 @@ class RatisGroupsTest {
         await(node("a").groups().create("disk", "disk", List.of("a")));
         eventually("three backups", () -> {
             try (Stream<Path> files = Files.walk(backups)) {
-                return files.filter(file -> file.toString().endsWith(".backup")).map(Path::getParent).distinct().count() == 3;
+                return files.filter(file -> file.toString().endsWith(".backup"))
+                                .map(Path::getParent)
+                                .distinct()
+                                .count()
+                        == 3;
             } catch (UncheckedIOException renamedMeanwhile) {
                 return false;
             }
@@ -327,7 +334,8 @@ class RatisGroupsTest {
         start("a", false, options -> options.restore(backups));
         eventually(
                 "both groups",
-                () -> !send("a", "heap", "count").isError() && !send("a", "disk", "get").isError());
+                () -> !send("a", "heap", "count").isError()
+                        && !send("a", "disk", "get").isError());
         assertEquals(2, ask("a", "heap", "add"));
         assertEquals(2, ask("a", "disk", "incr"));
         start("c", true);

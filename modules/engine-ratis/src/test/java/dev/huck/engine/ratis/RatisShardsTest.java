@@ -95,15 +95,19 @@ class RatisShardsTest {
             nodes.put(id, (RatisNode) Node.open(built, CloneMachine::new));
             Await.until("a vote", () -> RatisTestNodes.voters(node(id)) == nodes.size());
         }
-        Await.until("shards with three replicas", () -> node("x").groups().list().stream()
-                        .filter(group -> group.name().startsWith("shard-") && group.state() == GroupInfo.State.READY)
-                        .filter(group -> group.voters().size() == IDS.size())
-                        .count()
-                == KEYS.size());
+        Await.until(
+                "shards with three replicas",
+                () -> node("x").groups().list().stream()
+                                .filter(group ->
+                                        group.name().startsWith("shard-") && group.state() == GroupInfo.State.READY)
+                                .filter(group -> group.voters().size() == IDS.size())
+                                .count()
+                        == KEYS.size());
     }
 
     private void place(int shard, List<String> ids) throws Exception {
-        node("x").groups()
+        node("x")
+                .groups()
                 .place("shard-" + shard, ids)
                 .toCompletableFuture()
                 .get(RatisTestNodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -126,13 +130,21 @@ class RatisShardsTest {
         for (String key : KEYS) {
             slots.add((Long) client.call("CLUSTER", "KEYSLOT", key));
         }
-        Await.until("the slots of " + leaders, () -> client.call("CLUSTER", "SLOTS") instanceof List<?> ranges
-                && slots.stream().map(slot -> portOf(ranges, slot)).toList().equals(ports));
+        Await.until(
+                "the slots of " + leaders,
+                () -> client.call("CLUSTER", "SLOTS") instanceof List<?> ranges
+                        && slots.stream()
+                                .map(slot -> portOf(ranges, slot))
+                                .toList()
+                                .equals(ports));
 
         List<?> hello = (List<?>) Objects.requireNonNull(client.call("HELLO"));
         assertEquals("master", hello.get(hello.indexOf("role") + 1));
         String lines = String.valueOf(client.call("CLUSTER", "NODES"));
-        assertEquals(IDS.size(), lines.lines().filter(line -> line.contains("master")).count(), lines);
+        assertEquals(
+                IDS.size(),
+                lines.lines().filter(line -> line.contains("master")).count(),
+                lines);
         assertTrue(lines.matches("(?s).*:" + clusterPort(id) + "@\\d+ myself,master .*"), lines);
         for (int shard = 0; shard < KEYS.size(); shard++) {
             String key = "{" + KEYS.get(shard) + "}direct";
@@ -160,10 +172,14 @@ class RatisShardsTest {
         subscriber.call("SUBSCRIBE", CHANNEL);
 
         Object sha = admin.call("SCRIPT", "LOAD", "return redis.call('set', KEYS[1], '" + name + "')");
-        String function = "function(keys) redis.call('publish', '" + CHANNEL + "', keys[1]) return redis.call('get', keys[1]) end";
+        String function = "function(keys) redis.call('publish', '" + CHANNEL
+                + "', keys[1]) return redis.call('get', keys[1]) end";
         assertEquals(
                 name,
-                admin.call("FUNCTION", "LOAD", "#!lua name=" + name + "\nredis.register_function('" + name + "', " + function + ")"));
+                admin.call(
+                        "FUNCTION",
+                        "LOAD",
+                        "#!lua name=" + name + "\nredis.register_function('" + name + "', " + function + ")"));
         assertEquals("OK", admin.call("CONFIG", "SET", "notify-keyspace-events", "Eg"));
         for (String key : KEYS) {
             assertEquals("OK", user.call("EVALSHA", sha, 1, key));

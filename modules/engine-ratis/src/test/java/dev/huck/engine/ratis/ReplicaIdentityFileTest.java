@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A replica has no identity, and so counts as lost, if any file that holds its votes or entries is missing. */
 class ReplicaIdentityFileTest {
     private static final RatisMemberId NAME = new RatisMemberId(1, "127.0.0.1:7481", "a");
-    private static final ReplicaIdentityFile IDENTITY = new ReplicaIdentityFile(NAME, new UUID(-5, 7), JoinMode.LEARNER);
+    private static final ReplicaIdentityFile IDENTITY =
+            new ReplicaIdentityFile(NAME, new UUID(-5, 7), JoinMode.LEARNER);
 
     @TempDir
     Path folder;

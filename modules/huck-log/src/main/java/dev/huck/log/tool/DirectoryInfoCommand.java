@@ -25,7 +25,9 @@ final class DirectoryInfoCommand extends NodeDirectoryCommand {
     int run(NodeDirectory directory, PrintWriter out) {
         DirectoryInfo info = directory.info();
         Map<String, DirectoryInfo> groups = new TreeMap<>();
-        directory.groups().forEach(name -> groups.put(name, directory.group(name).info()));
+        directory
+                .groups()
+                .forEach(name -> groups.put(name, directory.group(name).info()));
         if (json) {
             out.println(groups.isEmpty() ? JsonFormatter.of(info) : JsonFormatter.of(info, "groups", groups));
         } else {

@@ -55,7 +55,8 @@ final class DirectoryInfoFormatter {
                 .max()
                 .ifPresent(index -> facts.add("snapshot up to entry " + index));
         if (!info.members().isEmpty()) {
-            facts.add("members " + info.members().stream().map(MemberInfo::id).sorted().collect(Collectors.joining(" ")));
+            facts.add("members "
+                    + info.members().stream().map(MemberInfo::id).sorted().collect(Collectors.joining(" ")));
         }
         line("group", name + ": " + (facts.isEmpty() ? "no data" : String.join(", ", facts)));
         info.damages().forEach(damage -> line("damaged", "group " + name + ": " + TerminalFormatter.of(damage)));

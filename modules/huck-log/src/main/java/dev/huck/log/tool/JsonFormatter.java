@@ -21,7 +21,8 @@ final class JsonFormatter {
     /** Formats a record with one more field. */
     static String of(Record record, String name, Object value) {
         String fields = of(record);
-        return fields.substring(0, fields.length() - 1) + "," + of(Map.of(name, value)).substring(1);
+        return fields.substring(0, fields.length() - 1) + ","
+                + of(Map.of(name, value)).substring(1);
     }
 
     static String of(Object value) {

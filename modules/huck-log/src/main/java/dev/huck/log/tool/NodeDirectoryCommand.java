@@ -29,7 +29,9 @@ abstract class NodeDirectoryCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         try (NodeDirectory directory = NodeDirectory.open(path)) {
-            return run(group == null ? directory : directory.group(group), spec.commandLine().getOut());
+            return run(
+                    group == null ? directory : directory.group(group),
+                    spec.commandLine().getOut());
         }
     }
 

@@ -68,7 +68,9 @@ class GroupBackupTest {
         for (String group : groups) {
             eventually(
                     "a backup of " + group,
-                    () -> HuckLogInvocation.of("verify", "--group", group, folder).code() == 0);
+                    () -> HuckLogInvocation.of("verify", "--group", group, folder)
+                                    .code()
+                            == 0);
         }
     }
 
@@ -89,7 +91,8 @@ class GroupBackupTest {
                 .get(1)
                 .asString();
         Path single = Files.write(
-                root.resolve("single"), ((Result.Bulk) cluster.ask("a", "remote", "raft", "snapshot", "read", id)).bytes());
+                root.resolve("single"),
+                ((Result.Bulk) cluster.ask("a", "remote", "raft", "snapshot", "read", id)).bytes());
         cluster.close();
         assertEquals(List.of("both.backup", "default.backup", "remote.backup"), names(set));
         assertEquals(0, HuckLogInvocation.of("verify", set).code());
@@ -191,7 +194,8 @@ class GroupBackupTest {
 
         assertEquals(0, HuckLogInvocation.of("verify", backups).code());
         assertContains(HuckLogInvocation.of("info", backups).out(), "idle.1: ", "orders.3: ", "orders.5: ");
-        assertContains(HuckLogInvocation.of("commands", "--group", "orders", backups).err(), "orders.3, orders.5");
+        assertContains(
+                HuckLogInvocation.of("commands", "--group", "orders", backups).err(), "orders.3, orders.5");
         String[] mistake = HuckLogInvocation.of("commands", "--group", "orders.3", "--key", "mistake", backups)
                 .lastLine()
                 .split(" ", -1);
@@ -203,7 +207,8 @@ class GroupBackupTest {
         assertEquals("idle", cluster.words("y", "idle"));
 
         RestorePoint future = new RestorePoint.Time(Instant.now().plusSeconds(60));
-        assertContains(refusal("z", options -> options.restore(backups).restoreBefore(future)), "after the end of every");
+        assertContains(
+                refusal("z", options -> options.restore(backups).restoreBefore(future)), "after the end of every");
         String position = HuckLogInvocation.of("commands", backups).lastLine().split(" ", -1)[0];
         assertContains(
                 refusal("z", options -> options.restore(backups).restoreBefore(RestorePoint.parse(position))),

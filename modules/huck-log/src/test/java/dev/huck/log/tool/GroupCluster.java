@@ -122,8 +122,7 @@ final class GroupCluster implements AutoCloseable {
             try (Client client = node(id).groups().client(group)) {
                 result[0] = await(client.send(name, arguments));
             }
-            return !(result[0] instanceof Result.Error error)
-                    || error.message().matches("(ERR|NOTFOUND) .*");
+            return !(result[0] instanceof Result.Error error) || error.message().matches("(ERR|NOTFOUND) .*");
         });
         return result[0].orThrow();
     }
@@ -163,7 +162,8 @@ final class GroupCluster implements AutoCloseable {
 
     /** Returns the only child of a folder whose name matches. */
     static Path child(Path folder, String pattern) throws IOException {
-        List<String> found = names(folder).stream().filter(name -> name.matches(pattern)).toList();
+        List<String> found =
+                names(folder).stream().filter(name -> name.matches(pattern)).toList();
         assertEquals(1, found.size(), () -> pattern + " in " + folder + ": " + found);
         return folder.resolve(found.get(0));
     }

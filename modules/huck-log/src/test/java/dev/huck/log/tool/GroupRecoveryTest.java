@@ -79,8 +79,8 @@ class GroupRecoveryTest {
     }
 
     private void assertKeepsFormatWithGroups(String id) {
-        HuckException refusal =
-                assertThrows(HuckException.StartFailed.class, () -> cluster.start(id, options -> options.protocolMax(3)));
+        HuckException refusal = assertThrows(
+                HuckException.StartFailed.class, () -> cluster.start(id, options -> options.protocolMax(3)));
         assertTrue(refusal.getMessage().contains("has groups"), refusal::getMessage);
     }
 
@@ -102,7 +102,8 @@ class GroupRecoveryTest {
         cluster.start("b");
         eventually("the renaming", () -> names(groups("b")).equals(List.of(old + ".old")));
         assertEquals("orders restored", cluster.words("b", "orders"));
-        assertTrue(run(0, "commands", groups("b").resolve(old + ".old")).lastLine().endsWith(" orders"));
+        assertTrue(
+                run(0, "commands", groups("b").resolve(old + ".old")).lastLine().endsWith(" orders"));
     }
 
     @Test
@@ -120,7 +121,9 @@ class GroupRecoveryTest {
         HuckLogInvocation forced = run(0, "force-config", "--yes", cluster.directory("a"));
         assertTrue(forced.out().contains("except the folder groups"), forced::out);
         Path old = Files.move(cluster.directory("b"), root.resolve("b.old"));
-        Files.move(old.resolve("groups"), Files.createDirectory(cluster.directory("b")).resolve("groups"));
+        Files.move(
+                old.resolve("groups"),
+                Files.createDirectory(cluster.directory("b")).resolve("groups"));
         cluster.start("a");
         cluster.join("b", "a");
 

@@ -28,7 +28,7 @@ final class SegmentWriter implements Closeable {
     private final int preallocationStep;
 
     private final RandomAccessFile file;
-    
+
     /** Grows with the largest change, up to the preallocation step. */
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 

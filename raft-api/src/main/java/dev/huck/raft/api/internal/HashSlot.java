@@ -10,7 +10,8 @@ public final class HashSlot {
     /** Redis's error for keys in several slots. */
     public static final String CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot";
 
-    private static final int[] CRC16 = IntStream.range(0, 256).map(HashSlot::crcOfByte).toArray();
+    private static final int[] CRC16 =
+            IntStream.range(0, 256).map(HashSlot::crcOfByte).toArray();
 
     private HashSlot() {}
 

@@ -100,7 +100,9 @@ final class GroupAdmin {
             if (!GroupNames.isValid(name)) {
                 throw rejected("ERR the name of a group must have " + GroupNames.RULE);
             }
-            if (name.equals(Groups.DEFAULT) || current.group(name) != null || current.shards().shardOf(name) >= 0) {
+            if (name.equals(Groups.DEFAULT)
+                    || current.group(name) != null
+                    || current.shards().shardOf(name) >= 0) {
                 throw rejected("EXISTS a group named '" + name + "' exists");
             }
             if (node.kind(kind) == null) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupHost implements GroupContext, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
     private final ShardLocator shards = new NodeShards(this);
- private final AtomicLong version = new AtomicLong();
+    private final AtomicLong version = new AtomicLong();
     private volatile @Nullable GroupNode node;
     private volatile @Nullable GroupRuntime runtime;
     private volatile @Nullable GroupMonitor monitor;
@@ -50,7 +50,7 @@ public final class GroupHost implements GroupContext, GroupLocator {
      */
     public synchronized void attach(GroupNode attached) throws IOException {
         ShardSetup.check(attached);
- folders = attached.environment().replicaFolders();
+        folders = attached.environment().replicaFolders();
         node = attached;
         GroupMonitor created = new GroupMonitor(this, attached, folders);
         attached.resources().metrics().setGroupFigures(created::figures);

@@ -39,7 +39,7 @@ final class LocalReplica {
 
     private ReplicaFolders.@Nullable OpenedReplica opened;
     private @Nullable GroupLeaderAgent leader;
- private @Nullable ShardAgent shardAgent;
+    private @Nullable ShardAgent shardAgent;
     private @Nullable ReplicaEndpoint endpoint;
     private boolean hasLostLog;
     private boolean isServing;
@@ -91,9 +91,11 @@ final class LocalReplica {
         if (record == null || replica == null || (opened != null && !matches(opened.identity(), record))) {
             if (opened != null) {
                 clusterId = opened.replica().node().status().clusterId();
-                isFromFormerCluster = homeClusterId() != 0 && homeClusterId() != opened.identity().homeClusterId();
+                isFromFormerCluster = homeClusterId() != 0
+                        && homeClusterId() != opened.identity().homeClusterId();
             }
-            // A directory that does not know the number yet lags, and proves nothing. But after a forced configuration of
+            // A directory that does not know the number yet lags, and proves nothing. But after a forced configuration
+            // of
             // the default group, the directory may never learn the number.
             if (number < current.nextId() || isFromFormerCluster) {
                 remove(isSuperseded(record));
@@ -125,7 +127,8 @@ final class LocalReplica {
         }
     }
 
-    private void followShard(RunningReplica running, GroupDirectory current, GroupRecord record, ReplicaRecord replica) {
+    private void followShard(
+            RunningReplica running, GroupDirectory current, GroupRecord record, ReplicaRecord replica) {
         int shard = current.shards().shardOf(group);
         if (shard < 0 || replica.storeId() != running.node().status().storeId()) {
             return;
@@ -153,7 +156,8 @@ final class LocalReplica {
 
     private void follow(RunningReplica running, GroupRecord record, ReplicaRecord replica) {
         NodeStatus status = running.node().status();
-        // If the store id is the node's, only the cluster id shows that a founder's folder is not the one that it has claimed.
+        // If the store id is the node's, only the cluster id shows that a founder's folder is not the one that it has
+        // claimed.
         boolean isClaimed = replica.storeId() == status.storeId()
                 && (!supervisor.engine().joinsByClusterId()
                         || status.clusterId() == 0
@@ -220,7 +224,9 @@ final class LocalReplica {
                 return () -> {
                     hasLostLog = replica == null && expected != null;
                     if (hasLostLog) {
-                        LOG.warn("this node's replica of the group '{}' has lost its log, and waits to be replaced", group);
+                        LOG.warn(
+                                "this node's replica of the group '{}' has lost its log, and waits to be replaced",
+                                group);
                     }
                     opened(replica);
                 };
@@ -279,8 +285,8 @@ final class LocalReplica {
         }
         endpoint = null;
         leader = null;
- shardAgent = null;
- opened = null;
+        shardAgent = null;
+        opened = null;
         isStopping = false;
         if (failure != null && isFatal) {
             failNode(failure);

@@ -20,7 +20,8 @@ record NodeShards(GroupHost host) implements ShardLocator {
     @Override
     public boolean leads(int shard) {
         GroupRecord group = host.directory().shard(shard);
-        return group != null && group.leader().node().equals(host.runtime().cluster().id());
+        return group != null
+                && group.leader().node().equals(host.runtime().cluster().id());
     }
 
     /**
@@ -40,7 +41,8 @@ record NodeShards(GroupHost host) implements ShardLocator {
                 .findAny()
                 .orElse(null);
         RunningReplica replica = host.replica(group.name());
-        if (leader == null || (replica != null && !replica.node().status().leader().equals(Optional.of(leader.address())))) {
+        if (leader == null
+                || (replica != null && !replica.node().status().leader().equals(Optional.of(leader.address())))) {
             return null;
         }
         return HostPort.parse(leader.address())

@@ -57,7 +57,8 @@ public record ReplicaReport(
                 .toList();
         boolean isVoter = record.state() == ReplicaRecord.State.VOTER;
         Condition condition;
-        if (health.hasFailed(Health.SNAPSHOTS) || ReadinessCheck.isFailing(running.context().cluster(), running.runner())) {
+        if (health.hasFailed(Health.SNAPSHOTS)
+                || ReadinessCheck.isFailing(running.context().cluster(), running.runner())) {
             condition = Condition.FAILING;
         } else if (health.hasFailed(Health.LEADER)) {
             condition = Condition.NO_LEADER;

@@ -17,7 +17,8 @@ public final class ReplicaSizes {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The metrics of a state machine that the status page shows as a group's sizes, with their names in a report. */
-    private static final Map<String, String> SIZE_METRICS = Map.of("huck_keys", "keys", "huck_data_bytes", "data_bytes");
+    private static final Map<String, String> SIZE_METRICS =
+            Map.of("huck_keys", "keys", "huck_data_bytes", "data_bytes");
 
     private final GroupNode node;
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
@@ -61,14 +62,19 @@ public final class ReplicaSizes {
         usage.keySet()
                 .retainAll(replicas.stream().map(each -> each.record().number()).collect(Collectors.toSet()));
         contents.keySet().retainAll(usage.keySet());
-        File parent = node.options().directory().resolve(ReplicaIdentity.PARENT_FOLDER).toFile();
+        File parent = node.options()
+                .directory()
+                .resolve(ReplicaIdentity.PARENT_FOLDER)
+                .toFile();
         for (ReplicaReport replica : replicas) {
             long number = replica.record().number();
             File folder = new File(parent, replica.folder());
             usage.put(number, new DiskUsage(size(folder), size(new File(folder, "snapshots"))));
             RunningReplica running = replica.running();
             if (running != null) {
-                var unused = running.node().machineMeasurements().thenAccept(metrics -> contents.put(number, sizesIn(metrics)));
+                var unused = running.node()
+                        .machineMeasurements()
+                        .thenAccept(metrics -> contents.put(number, sizesIn(metrics)));
             }
         }
     }
@@ -78,7 +84,9 @@ public final class ReplicaSizes {
         for (Metric metric : metrics) {
             String name = SIZE_METRICS.get(metric.name());
             if (name != null) {
-                sizes.put(name, (long) metric.samples().stream().mapToDouble(Metric.Sample::value).sum());
+                sizes.put(name, (long) metric.samples().stream()
+                        .mapToDouble(Metric.Sample::value)
+                        .sum());
             }
         }
         return sizes;

@@ -52,7 +52,7 @@ final class ReplicaSupervisor {
     private final ReplicaFolders folders;
     private final ReplicaRegistry registry;
     private final PlacementController controller;
- private final ShardSetup shardSetup;
+    private final ShardSetup shardSetup;
     private final BackgroundStep firstRead;
     private final BackgroundStep lossReport;
     private final Consumer<GroupDirectory> afterPass;
@@ -88,8 +88,9 @@ final class ReplicaSupervisor {
         this.folders = folders;
         this.registry = registry;
         this.afterPass = afterPass;
-        this.controller = new PlacementController(directory, node.options().joinTimeout(), node.engine().maxReplicasPerNode(), this::wake);
- this.shardSetup = new ShardSetup(node, directory, this::wake);
+        this.controller = new PlacementController(
+                directory, node.options().joinTimeout(), node.engine().maxReplicasPerNode(), this::wake);
+        this.shardSetup = new ShardSetup(node, directory, this::wake);
         this.firstRead = new BackgroundStep(directory, this::wake);
         this.lossReport = new BackgroundStep(directory, this::wake);
     }
@@ -120,10 +121,10 @@ final class ReplicaSupervisor {
     }
 
     RunningReplica home() {
- return node.home();
- }
+        return node.home();
+    }
 
- ReplicaRegistry registry() {
+    ReplicaRegistry registry() {
         return registry;
     }
 
@@ -219,7 +220,7 @@ final class ReplicaSupervisor {
             }
         }
         shardSetup.reconcile(current, self);
- controller.reconcile();
+        controller.reconcile();
     }
 
     /** Runs before any later replica is opened, which the files of an abandoned restore would otherwise found. */

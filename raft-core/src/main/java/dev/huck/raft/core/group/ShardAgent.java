@@ -38,8 +38,10 @@ final class ShardAgent {
         replica.context().pubSub().showScriptsTo(home.context().pubSub());
         Runnable unshare = replica.context()
                 .counters()
-                .shareWith(home.context().counters(), limit -> share(limit, shard), () -> replica.runner().execute(() -> {}));
-        replica.runner().execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
+                .shareWith(home.context().counters(), limit -> share(limit, shard), () -> replica.runner()
+                        .execute(() -> {}));
+        replica.runner()
+                .execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
         replica.stopped().whenComplete((stopped, failure) -> {
             unshare.run();
             publisher.close();
@@ -61,7 +63,10 @@ final class ShardAgent {
 
     void reconcile(GroupDirectory current, GroupRecord group, int shard) {
         long term = replica.context().replicator().leaderTerm();
-        if (term != 0 && group.isReady() && current.shards().synced().get(shard) < current.shards().version() && copy.isIdle()) {
+        if (term != 0
+                && group.isReady()
+                && current.shards().synced().get(shard) < current.shards().version()
+                && copy.isIdle()) {
             copy.start(directory
                     .read()
                     .thenCompose(latest -> copySharedState(shard, term))
@@ -83,14 +88,15 @@ final class ShardAgent {
                 return;
             }
             Client client = LocalClient.fenced(replica.context(), replica.runner(), term);
-            client.send(sharding.sharedState(shard, shards.count(), shards.shardsPerNode())).thenAccept(result -> {
-                client.close();
-                if (result instanceof Result.Error error) {
-                    copied.completeExceptionally(new HuckException.Busy(error.message()));
-                } else {
-                    copied.complete(shards.version());
-                }
-            });
+            client.send(sharding.sharedState(shard, shards.count(), shards.shardsPerNode()))
+                    .thenAccept(result -> {
+                        client.close();
+                        if (result instanceof Result.Error error) {
+                            copied.completeExceptionally(new HuckException.Busy(error.message()));
+                        } else {
+                            copied.complete(shards.version());
+                        }
+                    });
         });
         return copied;
     }

@@ -27,7 +27,8 @@ final class ShardSetup {
     static void check(GroupNode node) {
         int shards = node.options().shards();
         if (shards > 0 && node.home().context().machine().sharding() == null) {
-            throw new HuckException.StartFailed("ERR this program's state machine can't be sharded: omit --shards", null);
+            throw new HuckException.StartFailed(
+                    "ERR this program's state machine can't be sharded: omit --shards", null);
         }
         if (shards > node.engine().maxReplicasPerNode()) {
             throw new HuckException.StartFailed(
@@ -42,19 +43,29 @@ final class ShardSetup {
         }
         if (current.isSharded()) {
             if (!hasCompared && wanted > 0 && wanted != current.shards().count()) {
-                LOG.warn("the cluster has {} shards, for good: --shards {} is ignored", current.shards().count(), wanted);
+                LOG.warn(
+                        "the cluster has {} shards, for good: --shards {} is ignored",
+                        current.shards().count(),
+                        wanted);
             }
             hasCompared = true;
-            if (current.shards().clusterPorts().getOrDefault(self, 0) != node.options().clusterPort()) {
-                step.start(directory.write(DirectoryCommands.clusterPort(self, node.options().clusterPort())));
+            if (current.shards().clusterPorts().getOrDefault(self, 0)
+                    != node.options().clusterPort()) {
+                step.start(directory.write(
+                        DirectoryCommands.clusterPort(self, node.options().clusterPort())));
             }
         } else if (wanted > 0) {
             step.start(directory
-                    .onThread(node.engine().requireSupport().thenCompose(supported -> directory.write(DirectoryCommands.shards(wanted))))
+                    .onThread(node.engine()
+                            .requireSupport()
+                            .thenCompose(supported -> directory.write(DirectoryCommands.shards(wanted))))
                     .whenComplete((written, failure) -> {
                         if (failure instanceof HuckException.Rejected) {
-                            node.failed().accept(new HuckException.StartFailed(
-                                    failure.getMessage() + ". Omit --shards, or create a new cluster and import the data", null));
+                            node.failed()
+                                    .accept(new HuckException.StartFailed(
+                                            failure.getMessage()
+                                                    + ". Omit --shards, or create a new cluster and import the data",
+                                            null));
                         }
                     }));
         }

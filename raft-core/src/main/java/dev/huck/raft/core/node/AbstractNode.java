@@ -230,7 +230,8 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        List<Metric> metrics = new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
+        List<Metric> metrics =
+                new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
         GroupMonitor monitor = groupHost.monitor();
         return monitor == null
                 ? metrics

@@ -58,7 +58,10 @@ final class GroupMetricsCatalog {
                     "machine_failures",
                     "How often the replica's state machine failed and had to be rebuilt.",
                     "machine_failures"),
-            counter("divergences", "How often the group's replicas were found to have different states.", "divergences"));
+            counter(
+                    "divergences",
+                    "How often the group's replicas were found to have different states.",
+                    "divergences"));
 
     /** A metric whose function returns null while a replica has no value. */
     private record MetricDefinition(
@@ -149,11 +152,13 @@ final class GroupMetricsCatalog {
         Map<String, List<Sample>> samples = new HashMap<>();
         for (Metric metric : metrics) {
             if (first.computeIfAbsent(metric.name(), name -> metric).type() == metric.type()) {
-                samples.computeIfAbsent(metric.name(), name -> new ArrayList<>()).addAll(metric.samples());
+                samples.computeIfAbsent(metric.name(), name -> new ArrayList<>())
+                        .addAll(metric.samples());
             }
         }
         return first.values().stream()
-                .map(each -> new Metric(each.name(), each.type(), each.help(), samples.getOrDefault(each.name(), List.of())))
+                .map(each ->
+                        new Metric(each.name(), each.type(), each.help(), samples.getOrDefault(each.name(), List.of())))
                 .toList();
     }
 
@@ -162,7 +167,8 @@ final class GroupMetricsCatalog {
     }
 
     private static MetricDefinition counter(String name, String help, String counted) {
-        return new MetricDefinition(name + "_total", Metric.Type.COUNTER, help, now -> now.counts.getOrDefault(counted, 0L));
+        return new MetricDefinition(
+                name + "_total", Metric.Type.COUNTER, help, now -> now.counts.getOrDefault(counted, 0L));
     }
 
     private static long flag(boolean value) {

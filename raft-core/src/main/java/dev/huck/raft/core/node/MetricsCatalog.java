@@ -16,7 +16,6 @@ import dev.huck.raft.core.server.command.BuiltInCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -243,8 +242,7 @@ public final class MetricsCatalog {
 
         List<Sample> commands() {
             List<Sample> samples = new ArrayList<>();
-            metrics.commandsOfAllGroups()
-                    .forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
+            metrics.commandsOfAllGroups().forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
             return samples;
         }
 

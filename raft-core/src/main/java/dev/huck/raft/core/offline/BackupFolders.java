@@ -50,11 +50,13 @@ final class BackupFolders {
         SortedMap<String, Supplier<NodeDirectory>> groups = new TreeMap<>();
         for (GroupArchive group : all) {
             ArchiveFolder archive = ArchiveFolder.list(group.path());
-            boolean wasForced = all.stream().filter(other -> other.id() == group.id()).count() > 1;
+            boolean wasForced =
+                    all.stream().filter(other -> other.id() == group.id()).count() > 1;
             // A group that is dropped within its first second has no backup, and no restore needs one.
             if (!archive.backups().isEmpty()) {
                 groups.put(
-                        group.root().getFileName() + (wasForced ? "/" + group.path().getFileName() : ""),
+                        group.root().getFileName()
+                                + (wasForced ? "/" + group.path().getFileName() : ""),
                         () -> new OfflineArchiveInspector(archive));
             }
         }
@@ -69,7 +71,8 @@ final class BackupFolders {
                 GroupArchive archive = GroupArchive.of(home.path(), group);
                 if (group.isReady() && !archive.isCurrent(directory)) {
                     missing.add(missing(archive, group));
-                } else if (group.isReady() && ArchiveFolder.list(archive.path()).backups().isEmpty()) {
+                } else if (group.isReady()
+                        && ArchiveFolder.list(archive.path()).backups().isEmpty()) {
                     missing.add(new DirectoryDamage("group " + group.name(), 0, 0, "there is no full backup"));
                 }
             }

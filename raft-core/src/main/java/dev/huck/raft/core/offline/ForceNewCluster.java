@@ -70,7 +70,8 @@ final class ForceNewCluster implements DirectoryChange {
     static ForceNewCluster plan(
             OfflineNodeDirectory node, DataDirectoryScan found, @Nullable OperatorDroppedCommands dropped) {
         NodeRecord known = found.record();
-        NodeRecord record = known == null ? replacementIdentity(found.configuration(), node.nodeIdOfOtherGroups()) : known;
+        NodeRecord record =
+                known == null ? replacementIdentity(found.configuration(), node.nodeIdOfOtherGroups()) : known;
         if (!record.founded()) {
             throw noClusterData();
         }
@@ -190,8 +191,9 @@ final class ForceNewCluster implements DirectoryChange {
                     + " directories first.");
         }
         if (!others().isEmpty() && node.isReplica()) {
-            losses.add("The group's other replicas are removed for good: " + names(others())
-                    + ". If such a node returns, it renames its folder of this group, and keeps it until you delete it.");
+            losses.add(
+                    "The group's other replicas are removed for good: " + names(others())
+                            + ". If such a node returns, it renames its folder of this group, and keeps it until you delete it.");
         } else if (!others().isEmpty()) {
             losses.add("The other members are removed for good: " + names(others())
                     + ". Never start one of them with its old directory again: a majority of them would continue as"
@@ -257,7 +259,8 @@ final class ForceNewCluster implements DirectoryChange {
 
     private List<String> nextSteps() {
         if (node.isReplica()) {
-            return List.of("Start this node as usual. The group serves the data that it has here, and gets new replicas.");
+            return List.of(
+                    "Start this node as usual. The group serves the data that it has here, and gets new replicas.");
         }
         String start = "Start this node without --join. It serves the data that it has.";
         String join = "--join " + record.address() + ": they get all data, and vote once they have caught up.";
@@ -265,7 +268,8 @@ final class ForceNewCluster implements DirectoryChange {
                 start,
                 node.hasGroups()
                         ? "On every other node, move everything except the folder groups out of the directory: that folder"
-                                + " may have the only copy of a group. Then start those nodes with their old ids and " + join
+                                + " may have the only copy of a group. Then start those nodes with their old ids and "
+                                + join
                         : "Then start every other node with an empty directory and " + join);
     }
 

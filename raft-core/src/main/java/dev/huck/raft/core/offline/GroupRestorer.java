@@ -89,7 +89,8 @@ final class GroupRestorer {
         try (Disk.File file = source.open();
                 FileSystemDisk disk = new FileSystemDisk(rewritten);
                 SnapshotStore store = SnapshotStore.open(disk, 1)) {
-            return rewritten.resolve(source.check(file).copyWithGroups(restored, store).name());
+            return rewritten.resolve(
+                    source.check(file).copyWithGroups(restored, store).name());
         }
     }
 
@@ -121,7 +122,8 @@ final class GroupRestorer {
                     + " as NAME.backup, or create an empty file NAME.empty there to start the group without data");
         }
         if (!isPointFound && !reachesAnyGroup(from, point)) {
-            throw refused(point + " is after the end of every group's archive; omit --restore-before to restore all of it");
+            throw refused(
+                    point + " is after the end of every group's archive; omit --restore-before to restore all of it");
         }
     }
 
@@ -208,7 +210,8 @@ final class GroupRestorer {
 
     private Path replay(GroupArchive archive, MachineSource machines, Path work) throws IOException {
         ArchiveReplay replay = new ArchiveReplay(
-                        ArchiveFolder.list(archive.path()), options.restoreBefore().orElse(null))
+                        ArchiveFolder.list(archive.path()),
+                        options.restoreBefore().orElse(null))
                 .allowEarlierEnd();
         Path backup = input.run(replay, machines, work);
         isPointFound |= replay.isPointFound();

@@ -68,8 +68,8 @@ final class GroupedDirectory implements NodeDirectory {
                                     .collect(Collectors.joining(", ")),
                     null);
         }
-        return opened.computeIfAbsent(
-                matches.get(0), label -> Objects.requireNonNull(groups.get(label)).get());
+        return opened.computeIfAbsent(matches.get(0), label -> Objects.requireNonNull(groups.get(label))
+                .get());
     }
 
     @Override
@@ -117,7 +117,8 @@ final class GroupedDirectory implements NodeDirectory {
                 changes.put(label, plan.apply(group(label)));
             } catch (HuckException.StorageFailed | HuckException.StartFailed e) {
                 throw new HuckException.StorageFailed(
-                        "ERR nothing was changed, because of the group " + label + ". If the group's other replicas have"
+                        "ERR nothing was changed, because of the group " + label
+                                + ". If the group's other replicas have"
                                 + " a leader, move the folder " + ReplicaIdentity.PARENT_FOLDER + "/" + label
                                 + " away; the leader then replaces the replica. Cause: "
                                 + String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""),
@@ -148,7 +149,8 @@ final class GroupedDirectory implements NodeDirectory {
 
         private List<String> ofAll(Function<DirectoryChange, List<String>> lines) {
             List<String> all = new ArrayList<>();
-            changes.forEach((label, change) -> lines.apply(change).forEach(line -> all.add("Group " + label + ": " + line)));
+            changes.forEach(
+                    (label, change) -> lines.apply(change).forEach(line -> all.add("Group " + label + ": " + line)));
             return all;
         }
     }

@@ -74,11 +74,13 @@ public record RestoreInput(
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
             RestorePoint point = options.restoreBefore().orElse(null);
             ArchiveReplay replay = new ArchiveReplay(archive, point);
-            if (point instanceof RestorePoint.Time && !GroupArchive.all(archive.path()).isEmpty()) {
+            if (point instanceof RestorePoint.Time
+                    && !GroupArchive.all(archive.path()).isEmpty()) {
                 replay.allowEarlierEnd();
             }
             Path file = run(replay, machines, scratch.resolve("replayed"));
-            return new GroupRestorer(this, scratch, archive.path()).prepare(file, point == null || replay.isPointFound());
+            return new GroupRestorer(this, scratch, archive.path())
+                    .prepare(file, point == null || replay.isPointFound());
         } catch (IOException e) {
             throw new BackupSource(path).refused(IoErrors.describe(e));
         }

@@ -26,7 +26,9 @@ class GroupMonitorTest {
     @Test
     void lostReplicaCountsUntilItIsReplaced() {
         assertEquals(LEAVING, GroupMonitor.expectedReplica(groupOn("n1"), "n1"));
-        assertEquals("is being replaced", ReplicaReport.of(groupOn("n1"), LEAVING, null, null).detail());
+        assertEquals(
+                "is being replaced",
+                ReplicaReport.of(groupOn("n1"), LEAVING, null, null).detail());
     }
 
     @Test

@@ -15,7 +15,8 @@ class RestartReadinessTest {
     private final RestartReadiness readiness = new RestartReadiness(List.of("orders.7"), 0);
 
     private static List<ReplicaReport> replica(long number, ReplicaRecord.State state, Condition condition) {
-        return List.of(new ReplicaReport("orders", new ReplicaRecord(number, "n1", state, 1), null, null, condition, ""));
+        return List.of(
+                new ReplicaReport("orders", new ReplicaRecord(number, "n1", state, 1), null, null, condition, ""));
     }
 
     private boolean passes(Condition condition, long now) {

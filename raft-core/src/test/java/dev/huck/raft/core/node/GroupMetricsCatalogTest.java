@@ -16,13 +16,15 @@ class GroupMetricsCatalogTest {
                 Metric.gauge("keys", "Keys.", 1),
                 GroupMetricsCatalog.labelled(Metric.gauge("keys", "Keys, too.", 2), "a"),
                 GroupMetricsCatalog.labelled(counter, "b")));
-        List<Sample> samples = List.of(new Sample(Map.of(), 1, List.of()), new Sample(Map.of("group", "a"), 2, List.of()));
+        List<Sample> samples =
+                List.of(new Sample(Map.of(), 1, List.of()), new Sample(Map.of("group", "a"), 2, List.of()));
         assertEquals(List.of(new Metric("keys", Metric.Type.GAUGE, "Keys.", samples)), merged);
     }
 
     @Test
     void ownLabelOfAStateMachineIsKept() {
-        Metric own = new Metric("lag", Metric.Type.GAUGE, "Lag.", List.of(new Sample(Map.of("group", "x"), 1, List.of())));
+        Metric own =
+                new Metric("lag", Metric.Type.GAUGE, "Lag.", List.of(new Sample(Map.of("group", "x"), 1, List.of())));
         assertEquals(
                 Map.of("group", "a", "exported_group", "x"),
                 GroupMetricsCatalog.labelled(own, "a").samples().get(0).labels());

@@ -134,7 +134,8 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
         InjectedFault fault = new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind);
         boolean mayStopGroup = layout.hasManyGroups() && kind.affectsLargestMinority();
         return mayStopGroup
-                ? new InjectedFault(fault.startNanos(), fault.effectiveNanos(), fault.holdMillis(), false, fault.healer())
+                ? new InjectedFault(
+                        fault.startNanos(), fault.effectiveNanos(), fault.holdMillis(), false, fault.healer())
                 : fault;
     }
 

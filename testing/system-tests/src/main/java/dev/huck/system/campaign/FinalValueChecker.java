@@ -45,8 +45,9 @@ public final class FinalValueChecker {
 
     private static List<RecordedOperation> readAll(NodeProcess node, List<String> keys) throws IOException {
         List<RecordedOperation> reads = new ArrayList<>();
-        for (Map.Entry<String, List<String>> group :
-                keys.stream().collect(Collectors.groupingBy(DataLayout::groupOf)).entrySet()) {
+        for (Map.Entry<String, List<String>> group : keys.stream()
+                .collect(Collectors.groupingBy(DataLayout::groupOf))
+                .entrySet()) {
             reads.addAll(readAll(node, group.getKey(), group.getValue()));
         }
         return reads;
@@ -59,7 +60,8 @@ public final class FinalValueChecker {
         try (RespTestClient wire = new RespTestClient(node.host(), node.port(), TIMEOUT_MILLIS)) {
             Object[] use = {"RAFT", "GROUP", "USE", group};
             if (!group.isEmpty()
-                    && wire.pipelineWithRetry(List.<Object[]>of(use)).get(0) instanceof RespTestClient.ErrorReply error) {
+                    && wire.pipelineWithRetry(List.<Object[]>of(use)).get(0)
+                            instanceof RespTestClient.ErrorReply error) {
                 throw new IOException("the recovered cluster refused the group " + group + ": " + error.message());
             }
             for (int from = 0; from < keys.size(); from += BATCH) {

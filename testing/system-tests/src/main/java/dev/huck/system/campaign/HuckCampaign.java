@@ -112,7 +112,10 @@ final class HuckCampaign implements Callable<Integer> {
             throw new ParameterException(
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
         }
-        if (groups < 0 || shards < 0 || (groups > 0 && shards > 0) || (layout().hasManyGroups() && nodes <= DataLayout.REPLICAS)) {
+        if (groups < 0
+                || shards < 0
+                || (groups > 0 && shards > 0)
+                || (layout().hasManyGroups() && nodes <= DataLayout.REPLICAS)) {
             throw new ParameterException(
                     command.commandLine(),
                     "give either --groups or --shards a positive number, with --nodes 4 or more, so that replicas can move");

@@ -28,8 +28,8 @@ final class ReplicaMover {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The errors that overlapping commands and starting nodes cause. */
-    private static final Pattern EXPECTED_ERROR =
-            Pattern.compile("a later change has placed|was cancelled|is drained|does not respond|would be left|^LOADING ");
+    private static final Pattern EXPECTED_ERROR = Pattern.compile(
+            "a later change has placed|was cancelled|is drained|does not respond|would be left|^LOADING ");
 
     private final ClusterProcesses cluster;
     private final Random random;
@@ -46,8 +46,8 @@ final class ReplicaMover {
     /** A line of {@code RAFT GROUP LIST}. */
     private record ListedGroup(String name, List<?> nodes, List<?> voters) {
         static ListedGroup of(List<?> fields) {
-            return new ListedGroup(
-                    (String) field(fields, "name"), (List<?>) field(fields, "nodes"), (List<?>) field(fields, "voters"));
+            return new ListedGroup((String) field(fields, "name"), (List<?>) field(fields, "nodes"), (List<?>)
+                    field(fields, "voters"));
         }
 
         boolean isSettled() {
@@ -72,7 +72,8 @@ final class ReplicaMover {
         for (String name : layout.groupNames()) {
             Await.until("the creation of " + name, () -> {
                 Object reply = cluster.awaitLeader().ask("RAFT", "GROUP", "CREATE", name);
-                if (reply instanceof RespTestClient.ErrorReply error && !error.message().startsWith("EXISTS ")) {
+                if (reply instanceof RespTestClient.ErrorReply error
+                        && !error.message().startsWith("EXISTS ")) {
                     if (RespTestClient.isTransient(error.message())) {
                         return false;
                     }
@@ -100,8 +101,8 @@ final class ReplicaMover {
     }
 
     private void move() {
-        List<String> nodes =
-                new ArrayList<>(cluster.nodes().stream().map(NodeProcess::address).toList());
+        List<String> nodes = new ArrayList<>(
+                cluster.nodes().stream().map(NodeProcess::address).toList());
         Collections.shuffle(nodes, random);
         switch (random.nextInt(6)) {
             case 0 -> {
@@ -112,7 +113,8 @@ final class ReplicaMover {
             default -> {
                 String group = groups.get(random.nextInt(groups.size()));
                 Object reply = send("PLACE", group, String.join(",", nodes.subList(0, DataLayout.REPLICAS)));
-                if (reply instanceof RespTestClient.ErrorReply error && error.message().contains("is drained")) {
+                if (reply instanceof RespTestClient.ErrorReply error
+                        && error.message().contains("is drained")) {
                     send("CANCEL");
                 }
             }

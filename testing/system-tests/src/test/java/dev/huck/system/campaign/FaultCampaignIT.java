@@ -82,7 +82,9 @@ class FaultCampaignIT {
     @ParameterizedTest
     @ValueSource(strings = {"--groups=3", "--shards=6"})
     void nothingIsLostOrStaleWhileReplicasMove(String layout) throws Exception {
-        String[] options = {"--nodes", "4", "--cycles", "4", "--faults", "kill-leader,kill-follower,kill-all,pause-leader"};
+        String[] options = {
+            "--nodes", "4", "--cycles", "4", "--faults", "kill-leader,kill-follower,kill-all,pause-leader"
+        };
         try (LauncherProcess program = start(options, layout)) {
             String all = program.readUntil("election-timeout=");
             assertEquals(0, program.awaitExit(), all);

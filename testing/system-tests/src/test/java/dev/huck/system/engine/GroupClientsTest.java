@@ -373,8 +373,7 @@ class GroupClientsTest {
     void nameOfADroppedGroupGetsAnEmptyGroup(int node) throws Exception {
         done(groups(node).create("again", Groups.DEFAULT, ids(CLUSTER, 1)));
         RespTestClient client = connect(node, "again");
-        assertEquals(
-                "[OK, EXISTS]", pipeline(client, "SET k 1", "RAFT GROUP CREATE again"));
+        assertEquals("[OK, EXISTS]", pipeline(client, "SET k 1", "RAFT GROUP CREATE again"));
         assertEquals("[OK]", pipeline(client, "RAFT GROUP DROP again"));
         assertEquals("[NOTFOUND]", pipeline(client, "GET k"));
         done(groups(node).create("again", Groups.DEFAULT, ids(CLUSTER, 1)));

@@ -146,7 +146,8 @@ class GroupLifecycleTest {
                 .replica(group)
                 .map(Node::status)
                 .filter(status -> status.storeId() != storeId
-                        && status.members().stream().anyMatch(each -> each.storeId() == status.storeId() && each.voter())
+                        && status.members().stream()
+                                .anyMatch(each -> each.storeId() == status.storeId() && each.voter())
                         && status.members().stream().noneMatch(each -> each.storeId() == storeId))
                 .isPresent());
     }
@@ -294,7 +295,8 @@ class GroupLifecycleTest {
                 writes.add(groups(2).client(name).send("incr"));
             }
             Node culprit = groups(0).replica("g0").orElseThrow();
-            Await.until("the stalled leader to step down", () -> culprit.status().role() != Role.LEADER);
+            Await.until(
+                    "the stalled leader to step down", () -> culprit.status().role() != Role.LEADER);
             Thread.sleep(3000); // Longer than an election timeout, in which no other group may hold an election.
             assertEquals(before, rolesAndTerms(others));
         } finally {

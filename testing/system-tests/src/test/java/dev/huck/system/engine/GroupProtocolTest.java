@@ -57,8 +57,10 @@ class GroupProtocolTest {
 
         cluster.node(0).close();
         try (Node upgraded = Node.open(cluster.directory(0), address, CloneMachine::new)) {
-            Await.until("the upgrade to be known", () -> upgraded.status().leader().isPresent()
-                    && cluster.node(1).status().configuration().protocol() >= 4);
+            Await.until(
+                    "the upgrade to be known",
+                    () -> upgraded.status().leader().isPresent()
+                            && cluster.node(1).status().configuration().protocol() >= 4);
             done(groups.create("a", Groups.DEFAULT, 1));
             Await.until("the format to rise", () -> nodeFileFormat(0) == 4 && nodeFileFormat(1) == 4);
 
@@ -75,7 +77,8 @@ class GroupProtocolTest {
                 assertTrue(error.contains("this cluster has groups"), error);
             }
         }
-        String error = assertThrows(HuckException.class, () -> cluster.restart(0)).getMessage();
+        String error =
+                assertThrows(HuckException.class, () -> cluster.restart(0)).getMessage();
         assertTrue(error.contains("omit --protocol-max"), error);
     }
 }

@@ -31,7 +31,9 @@ final class GroupTestCalls {
     }
 
     static List<String> ids(TestCluster cluster, int... nodes) {
-        return IntStream.of(nodes).mapToObj(node -> cluster.node(node).status().id()).toList();
+        return IntStream.of(nodes)
+                .mapToObj(node -> cluster.node(node).status().id())
+                .toList();
     }
 
     static RespTestClient connect(TestCluster cluster, int node, String group) throws IOException {
@@ -43,8 +45,12 @@ final class GroupTestCalls {
 
     /** Sends lines of words as one pipeline, and returns the replies as text, with only the code of each error. */
     static String pipeline(RespTestClient client, String... lines) throws IOException {
-        return client.pipeline(Stream.of(lines).map(line -> (Object[]) line.split(" ")).toList()).stream()
-                .map(reply -> reply instanceof ErrorReply error ? error.message().split(" ")[0] : reply)
+        return client
+                .pipeline(
+                        Stream.of(lines).map(line -> (Object[]) line.split(" ")).toList())
+                .stream()
+                .map(reply ->
+                        reply instanceof ErrorReply error ? error.message().split(" ")[0] : reply)
                 .toList()
                 .toString();
     }

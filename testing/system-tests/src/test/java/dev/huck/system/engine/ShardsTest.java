@@ -45,9 +45,13 @@ class ShardsTest {
 
     @BeforeAll
     static void placeShards() throws Exception {
-        Await.until("three shards with three replicas", () -> CLUSTER.node(0).groups().list().stream()
-                        .filter(group -> group.state() == GroupInfo.State.READY && group.voters().size() == 3)
-                        .count() == 3);
+        Await.until(
+                "three shards with three replicas",
+                () -> CLUSTER.node(0).groups().list().stream()
+                                .filter(group -> group.state() == GroupInfo.State.READY
+                                        && group.voters().size() == 3)
+                                .count()
+                        == 3);
         done(CLUSTER.node(0).groups().drain(ids(CLUSTER, 3).get(0)));
     }
 
@@ -76,7 +80,15 @@ class ShardsTest {
         assertEquals("OK", relayed.call("MSET", "a", 1, "b", 2, "c", 3));
         assertEquals(
                 "[OK, [b], CROSSSLOT, OK, [c], OK, [a]]",
-                pipeline(local, "RAFT GROUP USE shard-0", "KEYS *", "SET a 9", "RAFT GROUP USE shard-1", "KEYS *", "RAFT GROUP USE shard-2", "KEYS *"));
+                pipeline(
+                        local,
+                        "RAFT GROUP USE shard-0",
+                        "KEYS *",
+                        "SET a 9",
+                        "RAFT GROUP USE shard-1",
+                        "KEYS *",
+                        "RAFT GROUP USE shard-2",
+                        "KEYS *"));
     }
 
     @Test
@@ -84,7 +96,17 @@ class ShardsTest {
         for (RespTestClient client : List.of(local, relayed)) {
             assertEquals(
                     "[OK, [4, null, 2, 3, 4], 4, 3, x, 3, 2, 1, 0]",
-                    pipeline(client, "MSET a 1 b 2 c 3 a 4", "MGET a none b c a", "EXISTS a b c a", "TOUCH a b c", "ECHO x", "DBSIZE", "DEL a b none", "UNLINK b c", "DBSIZE"));
+                    pipeline(
+                            client,
+                            "MSET a 1 b 2 c 3 a 4",
+                            "MGET a none b c a",
+                            "EXISTS a b c a",
+                            "TOUCH a b c",
+                            "ECHO x",
+                            "DBSIZE",
+                            "DEL a b none",
+                            "UNLINK b c",
+                            "DBSIZE"));
         }
     }
 
@@ -92,7 +114,17 @@ class ShardsTest {
     void commandsAcrossSlotsChangeNothing() throws IOException {
         assertEquals(
                 "[OK, CROSSSLOT, CROSSSLOT, CROSSSLOT, OK, QUEUED, QUEUED, CROSSSLOT, [1, null, null]]",
-                pipeline(relayed, "SET a 1", "RENAME a b", "MSETNX b 1 c 1", "EVAL return 2 a b", "MULTI", "SET a 2", "SET b 2", "EXEC", "MGET a b c"));
+                pipeline(
+                        relayed,
+                        "SET a 1",
+                        "RENAME a b",
+                        "MSETNX b 1 c 1",
+                        "EVAL return 2 a b",
+                        "MULTI",
+                        "SET a 2",
+                        "SET b 2",
+                        "EXEC",
+                        "MGET a b c"));
         Object undeclared = relayed.call("EVAL", "return redis.call('set', 'b', 1)", 1, "a");
         assertTrue(undeclared instanceof ErrorReply, String.valueOf(undeclared));
         assertEquals("[[a]]", pipeline(local, "KEYS *"));
@@ -100,7 +132,9 @@ class ShardsTest {
 
     @Test
     void transactionInOneSlotSeesChangesOfWatchedKeys() throws IOException {
-        assertEquals("[OK, OK, QUEUED, QUEUED, [1, 2]]", pipeline(relayed, "WATCH {u}1", "MULTI", "INCR {u}1", "INCRBY {u}2 2", "EXEC"));
+        assertEquals(
+                "[OK, OK, QUEUED, QUEUED, [1, 2]]",
+                pipeline(relayed, "WATCH {u}1", "MULTI", "INCR {u}1", "INCRBY {u}2 2", "EXEC"));
         assertEquals("OK", relayed.call("WATCH", "{u}1"));
         assertEquals(2L, local.call("INCR", "{u}1"));
         assertEquals("[OK, QUEUED, null, 2]", pipeline(relayed, "MULTI", "INCR {u}2", "EXEC", "GET {u}2"));
@@ -124,11 +158,27 @@ class ShardsTest {
     @Test
     void scriptsAndFunctionsAreInEveryShardOnceAcknowledged() throws IOException {
         Object sha = relayed.call("SCRIPT", "LOAD", "return redis.call('incr', KEYS[1])");
-        assertEquals("[1, 1, 1]", pipeline(local, "EVALSHA " + sha + " 1 a", "EVALSHA " + sha + " 1 b", "EVALSHA " + sha + " 1 c"));
-        assertEquals("lib", local.call("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function(k) return k[1] end)"));
+        assertEquals(
+                "[1, 1, 1]",
+                pipeline(local, "EVALSHA " + sha + " 1 a", "EVALSHA " + sha + " 1 b", "EVALSHA " + sha + " 1 c"));
+        assertEquals(
+                "lib",
+                local.call(
+                        "FUNCTION",
+                        "LOAD",
+                        "#!lua name=lib\nredis.register_function('f', function(k) return k[1] end)"));
         assertEquals(
                 "[a, b, c, OK, OK, ERR, NOSCRIPT, [0]]",
-                pipeline(relayed, "FCALL f 1 a", "FCALL f 1 b", "FCALL f 1 c", "FUNCTION FLUSH", "SCRIPT FLUSH", "FCALL f 1 a", "EVALSHA " + sha + " 1 b", "SCRIPT EXISTS " + sha));
+                pipeline(
+                        relayed,
+                        "FCALL f 1 a",
+                        "FCALL f 1 b",
+                        "FCALL f 1 c",
+                        "FUNCTION FLUSH",
+                        "SCRIPT FLUSH",
+                        "FCALL f 1 a",
+                        "EVALSHA " + sha + " 1 b",
+                        "SCRIPT EXISTS " + sha));
     }
 
     @Test
@@ -144,7 +194,11 @@ class ShardsTest {
     @Test
     void sessionRunsACommandOnceInEveryShard() throws IOException {
         Object id = relayed.call("RAFT", "SESSION", "OPEN");
-        String[] commands = {"RAFT SESSION DO " + id + " 1 1 INCR a", "RAFT SESSION DO " + id + " 2 1 INCR b", "RAFT SESSION DO " + id + " 3 1 INCR a"};
+        String[] commands = {
+            "RAFT SESSION DO " + id + " 1 1 INCR a",
+            "RAFT SESSION DO " + id + " 2 1 INCR b",
+            "RAFT SESSION DO " + id + " 3 1 INCR a"
+        };
         assertEquals("[1, 1, 2]", pipeline(relayed, commands));
         assertEquals("[1, 1, 2]", pipeline(local, commands));
         assertEquals("[1, [2, 1]]", pipeline(local, "RAFT SESSION CLOSE " + id, "MGET a b"));
@@ -196,12 +250,24 @@ class ShardsTest {
 
     @Test
     void onlyTheFirstDatabaseExists() throws IOException {
-        assertEquals("[OK, ERR, OK, ERR, ERR, ERR, [a]]", pipeline(local, "SELECT 0", "SELECT 1", "SET a 1", "MOVE a 1", "SWAPDB 0 1", "COPY a {a}b DB 1", "KEYS *"));
+        assertEquals(
+                "[OK, ERR, OK, ERR, ERR, ERR, [a]]",
+                pipeline(
+                        local,
+                        "SELECT 0",
+                        "SELECT 1",
+                        "SET a 1",
+                        "MOVE a 1",
+                        "SWAPDB 0 1",
+                        "COPY a {a}b DB 1",
+                        "KEYS *"));
     }
 
     @Test
     void transactionCannotSelectAnotherDatabase() throws IOException {
-        assertEquals("[OK, ERR, QUEUED, QUEUED, EXECABORT]", pipeline(local, "MULTI", "SELECT 1", "SET a 1", "SELECT 0", "EXEC"));
+        assertEquals(
+                "[OK, ERR, QUEUED, QUEUED, EXECABORT]",
+                pipeline(local, "MULTI", "SELECT 1", "SET a 1", "SELECT 0", "EXEC"));
         assertTrue(String.valueOf(local.call("SELECT", 1)).contains("SELECT is not allowed in cluster mode"));
     }
 
@@ -214,7 +280,8 @@ class ShardsTest {
 
     @Test
     void slowLogHasTheCommandsOfTheShards() throws IOException {
-        assertEquals("[OK, OK, null]", pipeline(local, "SLOWLOG RESET", "CONFIG SET slowlog-log-slower-than 0", "GET slow"));
+        assertEquals(
+                "[OK, OK, null]", pipeline(local, "SLOWLOG RESET", "CONFIG SET slowlog-log-slower-than 0", "GET slow"));
         String log = String.valueOf(local.call("SLOWLOG", "GET", -1));
         assertEquals("OK", local.call("CONFIG", "SET", "slowlog-log-slower-than", 10_000));
         assertTrue(log.contains("[get, slow]"), log);

@@ -31,7 +31,7 @@ public final class ClientSocket {
 
     private final SocketChannel channel;
     private final String remote;
- private final boolean isOnClusterPort;
+    private final boolean isOnClusterPort;
     private final ClientOutputBuffer outbox;
     /** Used only on the event loop. */
     private BooleanSupplier busy = () -> false;
@@ -74,10 +74,10 @@ public final class ClientSocket {
     }
 
     public boolean isOnClusterPort() {
- return isOnClusterPort;
- }
+        return isOnClusterPort;
+    }
 
- public String local() {
+    public String local() {
         return formatAddress(channel.localAddress());
     }
 

@@ -30,7 +30,8 @@ public final class OutboundFrame {
 
     /** Like {@link #of(List)}, for a group other than the default group. */
     public static OutboundFrame of(long group, List<ByteBuffer> parts) {
-        return new OutboundFrame(group, parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
+        return new OutboundFrame(
+                group, parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
     }
 
     /** The id of the group that sends this frame; 0 for the default group. */

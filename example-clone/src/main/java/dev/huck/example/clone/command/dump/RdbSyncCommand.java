@@ -64,9 +64,12 @@ public final class RdbSyncCommand {
 
     public static void declare(CommandTable.Builder table) {
         table.group("server");
-        table.takeover("sync", arity(0), (caller, command, connection) -> start(connection, caller.group()), spec -> CommandSpec.of(
-                        "sync", arity(0), "admin", "noscript", "no_multi", "no_async_loading")
-                .help("Sends a dump of all data, for redis-cli --rdb. No changes follow it."));
+        table.takeover(
+                "sync",
+                arity(0),
+                (caller, command, connection) -> start(connection, caller.group()),
+                spec -> CommandSpec.of("sync", arity(0), "admin", "noscript", "no_multi", "no_async_loading")
+                        .help("Sends a dump of all data, for redis-cli --rdb. No changes follow it."));
         table.local("replconf", atLeast(0), RdbSyncCommand::replconf, spec -> spec.flags(
                         "admin", "noscript", "allow_busy", "loading", "stale")
                 .help("Takes what redis-cli --rdb says before SYNC.", "[option value ...]"));
@@ -126,7 +129,8 @@ public final class RdbSyncCommand {
                 ? connection.node()
                 : connection.node().groups().replica(group).orElse(null);
         if (replica == null) {
-            download.refuse("NOREPLICA this node has no replica of '" + group + "': ask a node that RAFT GROUP STATUS names");
+            download.refuse(
+                    "NOREPLICA this node has no replica of '" + group + "': ask a node that RAFT GROUP STATUS names");
             return download;
         }
         if (!RUNNING.tryAcquire()) {

@@ -48,7 +48,11 @@ final class ScanCursorFormat {
         long hash = cursor & ((1L << HASH_BITS) - 1);
         byte[] found = null;
         for (int radius = 16; found == null && radius <= MAX_SEARCH_RADIUS; radius *= 4) {
-            found = first(keys, keys.nth(Math.max(0, rank - radius)), 2L * radius, key -> (hash(key) & ~keys.reservedCursorBits()) == hash);
+            found = first(
+                    keys,
+                    keys.nth(Math.max(0, rank - radius)),
+                    2L * radius,
+                    key -> (hash(key) & ~keys.reservedCursorBits()) == hash);
         }
         return found;
     }

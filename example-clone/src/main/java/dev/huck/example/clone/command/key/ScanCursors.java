@@ -85,7 +85,8 @@ public final class ScanCursors {
         if (cached != null) {
             return cached;
         }
-        return CommandVersionGate.isBeforeRedis74(context) && keys.reservedCursorBits() == 0 ? ScanCursorFormat.findHashOnly(cursor, keys)
+        return CommandVersionGate.isBeforeRedis74(context) && keys.reservedCursorBits() == 0
+                ? ScanCursorFormat.findHashOnly(cursor, keys)
                 : ScanCursorFormat.find(cursor, keys);
     }
 

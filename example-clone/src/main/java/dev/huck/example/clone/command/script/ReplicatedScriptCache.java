@@ -58,10 +58,10 @@ public final class ReplicatedScriptCache {
     }
 
     boolean isLoaded(String name) {
- return loaded.containsKey(name);
- }
+        return loaded.containsKey(name);
+    }
 
- int size() {
+    int size() {
         return loaded.size() + evaluated.size();
     }
 

@@ -112,8 +112,8 @@ public final class ScriptAcl {
             return "No permissions to access a " + (permission == Permission.KEY_DENIED ? "key" : "channel");
         }
         CommandSpec spec = commands.spec(command);
-        return "User " + String.valueOf(name).split(" ", 2)[0] + " has no permissions to run the '" + (spec == null ? command.name() : spec.name())
-                + "' command";
+        return "User " + String.valueOf(name).split(" ", 2)[0] + " has no permissions to run the '"
+                + (spec == null ? command.name() : spec.name()) + "' command";
     }
 
     /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */

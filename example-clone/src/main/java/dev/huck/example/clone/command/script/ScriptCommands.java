@@ -361,7 +361,8 @@ public final class ScriptCommands {
     /** Whether loading a library again would change nothing. */
     public boolean hasLibrary(byte[] source) {
         return libraries.all().stream()
-                .anyMatch(library -> library.revision() != ScriptEngineLoader.LEGACY_REVISION && Arrays.equals(library.source(), source));
+                .anyMatch(library -> library.revision() != ScriptEngineLoader.LEGACY_REVISION
+                        && Arrays.equals(library.source(), source));
     }
 
     /**

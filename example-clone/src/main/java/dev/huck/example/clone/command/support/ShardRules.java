@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 /** The limits of a cluster with shards: a command or script uses one slot of database 0. */
 public final class ShardRules {
     /** The commands without keys that would see or change only one shard. */
-    private static final Set<String> FOR_ALL_SHARDS = Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb");
+    private static final Set<String> FOR_ALL_SHARDS =
+            Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb");
 
     private ShardRules() {}
 
@@ -50,18 +51,21 @@ public final class ShardRules {
             }
             case "import" -> {
                 if (command.count() > 1) {
-                    throw new CommandException("ERR this cluster has shards, and each has its own import: use bin/clone import or"
-                            + " follow, with a user who may run INFO and RAFT GROUP USE");
+                    throw new CommandException(
+                            "ERR this cluster has shards, and each has its own import: use bin/clone import or"
+                                    + " follow, with a user who may run INFO and RAFT GROUP USE");
                 }
             }
             case "sync", "psync" ->
-                throw new CommandException("ERR each shard has its own data: use bin/clone export, which fetches a dump of each");
+                throw new CommandException(
+                        "ERR each shard has its own data: use bin/clone export, which fetches a dump of each");
             default -> {}
         }
     }
 
     private static CommandException notAllowed(Command command) {
-        return new CommandException("ERR " + command.name().toUpperCase(Locale.ROOT) + " is not allowed in cluster mode");
+        return new CommandException(
+                "ERR " + command.name().toUpperCase(Locale.ROOT) + " is not allowed in cluster mode");
     }
 
     /** Returns the positions of the arguments that follow a keyword. */
@@ -71,15 +75,17 @@ public final class ShardRules {
 
     /** The description shows only the first target, while the command uses the last. */
     private static void checkTargets(Command command, int from, String keyword) {
-        if (valuesOf(command, from, keyword).anyMatch(i -> HashSlot.of(command.bytes(i)) != HashSlot.of(command.bytes(0)))) {
+        if (valuesOf(command, from, keyword)
+                .anyMatch(i -> HashSlot.of(command.bytes(i)) != HashSlot.of(command.bytes(0)))) {
             throw new CommandException(HashSlot.CROSS_SLOT_ERROR);
         }
     }
 
     private static void checkPatterns(Command sort, String keyword) {
         if (valuesOf(sort, 1, keyword).anyMatch(i -> mayLeaveSlot(sort.bytes(i), HashSlot.of(sort.bytes(0))))) {
-            throw new CommandException("ERR " + keyword.toUpperCase(Locale.ROOT) + " option of SORT denied in Cluster mode when"
-                    + " keys formed by the pattern may be in different slots.");
+            throw new CommandException(
+                    "ERR " + keyword.toUpperCase(Locale.ROOT) + " option of SORT denied in Cluster mode when"
+                            + " keys formed by the pattern may be in different slots.");
         }
     }
 
@@ -106,8 +112,9 @@ public final class ShardRules {
             for (int place : keys.access().contains("not_key") ? new int[0] : keys.places(command)) {
                 int slot = HashSlot.of(command.bytes(place));
                 if (declared.isEmpty() ? !shard.has(slot) : slot != HashSlot.of(declared.get(0))) {
-                    throw new CommandException("ERR Script attempted to access a non local key in a cluster node: pass its keys"
-                            + " as KEYS, all with the same hash tag");
+                    throw new CommandException(
+                            "ERR Script attempted to access a non local key in a cluster node: pass its keys"
+                                    + " as KEYS, all with the same hash tag");
                 }
             }
         }

@@ -77,17 +77,20 @@ final class HttpAuthenticator {
     }
 
     private CompletionStage<Optional<Response>> use(String group, long id) {
-        return connection.client().ask(Command.of("raft", "group", "use", group)).thenApply(answer -> {
-            if (answer.result() instanceof Result.Error error) {
-                return Optional.of(
-                        error.message().startsWith("NOTFOUND ")
-                                ? Response.text(404, error.message())
-                                : Response.error(answer));
-            }
-            currentGroup = group;
-            currentGroupId = id;
-            return Optional.empty();
-        });
+        return connection
+                .client()
+                .ask(Command.of("raft", "group", "use", group))
+                .thenApply(answer -> {
+                    if (answer.result() instanceof Result.Error error) {
+                        return Optional.of(
+                                error.message().startsWith("NOTFOUND ")
+                                        ? Response.text(404, error.message())
+                                        : Response.error(answer));
+                    }
+                    currentGroup = group;
+                    currentGroupId = id;
+                    return Optional.empty();
+                });
     }
 
     /**

@@ -39,7 +39,11 @@ class GroupMonitoringTest {
     }
 
     private static void create(HttpTestNode served) {
-        served.node.groups().create("orders", "counter", 1).toCompletableFuture().join();
+        served.node
+                .groups()
+                .create("orders", "counter", 1)
+                .toCompletableFuture()
+                .join();
         until(() -> !served.node.health().hasFailed(Health.GROUPS));
     }
 
@@ -57,7 +61,8 @@ class GroupMonitoringTest {
     @Test
     void groupsAreShownOnlyWhileThereAreAny() throws Exception {
         try (HttpTestNode served = open(HttpTestNode::counter)) {
-            List<String> before = served.node.measurements().stream().map(Metric::name).toList();
+            List<String> before =
+                    served.node.measurements().stream().map(Metric::name).toList();
             assertNothingAboutGroups(served);
             create(served);
 
@@ -66,7 +71,9 @@ class GroupMonitoringTest {
             assertContains("\nhuck_group_is_leader{group=\"orders\"} 1\n", metrics);
             assertContains("\nhuck_group_leaders 1\n", metrics);
             assertContains("\nhuck_is_leader 1\n", metrics);
-            assertContains("# Groups\r\ngroups:1\r\ngroups_replicas:1\r\ngroups_leaders:1\r\n", ask(served, "default", "info"));
+            assertContains(
+                    "# Groups\r\ngroups:1\r\ngroups_replicas:1\r\ngroups_leaders:1\r\n",
+                    ask(served, "default", "info"));
             String inside = ask(served, "orders", "info");
             assertContains("# Groups\r\ngroup_name:orders\r\ngroup_kind:counter\r\n", inside);
             assertFalse(inside.contains("uptime_in_seconds"), inside);

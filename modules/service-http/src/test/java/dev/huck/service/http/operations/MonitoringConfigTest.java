@@ -66,7 +66,11 @@ class MonitoringConfigTest {
     }
 
     private static void createGroup(HttpTestNode served) {
-        served.node.groups().create("second", "default", 1).toCompletableFuture().join();
+        served.node
+                .groups()
+                .create("second", "default", 1)
+                .toCompletableFuture()
+                .join();
     }
 
     /**

@@ -55,7 +55,8 @@ public final class SharedThreadPools {
             all = pools.values().stream().flatMap(List::stream).toList();
             loops = List.copyOf(pools.getOrDefault("loop", List.of()));
         }
-        return new SharedEventThread(chosen, group, () -> environment.nanoTime() + tickOffset, job.equals("loop") ? tickNanos : 0);
+        return new SharedEventThread(
+                chosen, group, () -> environment.nanoTime() + tickOffset, job.equals("loop") ? tickNanos : 0);
     }
 
     private int maxThreads(String job) {

@@ -25,7 +25,7 @@ public final class PlacementController {
     private final DirectoryClient directory;
     private final BackgroundStep step;
     private final long creationTimeoutNanos;
- private final int maxReplicasPerNode;
+    private final int maxReplicasPerNode;
 
     /** The groups that are being created, by id. */
     private final Map<Long, Creation> creations = new TreeMap<>();
@@ -40,8 +40,9 @@ public final class PlacementController {
     private record Creation(GroupRecord group, long since) {}
 
     /** @param wake asks for another call of {@link #reconcile} */
-    public PlacementController(DirectoryClient directory, Duration creationTimeout, int maxReplicasPerNode, Runnable wake) {
- this.maxReplicasPerNode = maxReplicasPerNode;
+    public PlacementController(
+            DirectoryClient directory, Duration creationTimeout, int maxReplicasPerNode, Runnable wake) {
+        this.maxReplicasPerNode = maxReplicasPerNode;
         this.directory = directory;
         this.step = new BackgroundStep(directory, wake);
         this.creationTimeoutNanos = creationTimeout.toNanos();

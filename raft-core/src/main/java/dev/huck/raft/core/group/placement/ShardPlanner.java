@@ -34,10 +34,20 @@ final class ShardPlanner {
             GroupRecord group = directory.group(ShardTable.groupOf(shard));
             if (group == null) {
                 return DirectoryCommands.create(
-                        ShardTable.groupOf(shard), Groups.DEFAULT, Math.min(REPLICAS, nodes.size()), false, limit, nodes);
+                        ShardTable.groupOf(shard),
+                        Groups.DEFAULT,
+                        Math.min(REPLICAS, nodes.size()),
+                        false,
+                        limit,
+                        nodes);
             }
-            List<String> grown = Stream.concat(group.nodes().stream(), nodes.stream()).distinct().limit(REPLICAS).toList();
-            if (group.isReady() && !group.placement().isPinned() && grown.size() > group.nodes().size()) {
+            List<String> grown = Stream.concat(group.nodes().stream(), nodes.stream())
+                    .distinct()
+                    .limit(REPLICAS)
+                    .toList();
+            if (group.isReady()
+                    && !group.placement().isPinned()
+                    && grown.size() > group.nodes().size()) {
                 return DirectoryCommands.move(group, grown);
             }
         }

@@ -31,7 +31,7 @@ final class InboundLink {
     private final GroupEndpoint replicas;
     private final ReliableChannel channel;
     private final Map<Long, RemoteClient> clients = new TreeMap<>();
-    
+
     /** The closed connections with unconfirmed replies: a client may leave a group before its socket has sent those. */
     private final Map<Long, RemoteClient> unconfirmed = new TreeMap<>();
 
@@ -124,7 +124,9 @@ final class InboundLink {
 
     void tick() {
         long now = context.now();
-        unconfirmed.values().removeIf(each -> each.deliveryChecks.isEmpty() || now - each.closedAt > CONFIRMATION_NANOS);
+        unconfirmed
+                .values()
+                .removeIf(each -> each.deliveryChecks.isEmpty() || now - each.closedAt > CONFIRMATION_NANOS);
         if (channel.silentNanos(now) > context.timeoutNanos) {
             end();
         } else {

@@ -80,10 +80,8 @@ final class ConnectionRouter {
         gate.close();
         this.shardRoutes = new ShardRoutes(context, homeRoute, gate);
         this.home = homeRoute.connectHome(
-                handler,
-                recording -> handler.reply(
-                        sink -> connection.switchAfterFlush(recording, gate::open)));
- this.shards = new ShardRouter(shardRoutes, home::handler);
+                handler, recording -> handler.reply(sink -> connection.switchAfterFlush(recording, gate::open)));
+        this.shards = new ShardRouter(shardRoutes, home::handler);
         output.touch(home);
     }
 
@@ -131,7 +129,10 @@ final class ConnectionRouter {
             case "multi" -> {
                 Machine machine = selected.prototype();
                 isInTransaction |= command.count() == 0
-                        && (gate.isClosed() || machine == null || machine.commands().contains("multi")) && (!isSharded() || home.handler(settings).refusal(command) == null);
+                        && (gate.isClosed()
+                                || machine == null
+                                || machine.commands().contains("multi"))
+                        && (!isSharded() || home.handler(settings).refusal(command) == null);
             }
             case "exec", "discard" -> isInTransaction = false;
             case "raft" -> observeReadOptions(command);
@@ -199,7 +200,7 @@ final class ConnectionRouter {
             return;
         }
         gate.close();
- homeRoute.add(request.answering(reply -> {
+        homeRoute.add(request.answering(reply -> {
             request.onAnswer().accept(reply);
             if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
                 GroupRecord found = context.locator().directory().group(group);
@@ -230,8 +231,6 @@ final class ConnectionRouter {
     void select(String group) {
         inOrder(() -> use(group, GroupRoute.UNRESOLVED));
     }
-
-    
 
     private void inOrder(Runnable task) {
         output.lock.run(() -> gate.run(task));
@@ -338,7 +337,8 @@ final class ConnectionRouter {
             tracking = null;
             isInTransaction = false;
             listens = false;
-            RoutedCommand request = new RoutedCommand(null, null, ReadOptions.DEFAULT, settings, null, null, context.now(), ignored -> {});
+            RoutedCommand request = new RoutedCommand(
+                    null, null, ReadOptions.DEFAULT, settings, null, null, context.now(), ignored -> {});
             inOrder(() -> {
                 use(Groups.DEFAULT, 0);
                 shards.reset(request);
@@ -403,8 +403,8 @@ final class ConnectionRouter {
     }
 
     void inputEnded() {
- output.lock.run(shardRoutes::inputEnded);
- inOrder(() -> {
+        output.lock.run(shardRoutes::inputEnded);
+        inOrder(() -> {
             homeRoute.inputEnded();
             routes.forEach(GroupRoute::inputEnded);
         });

@@ -242,7 +242,9 @@ final class GroupRoute {
     private @Nullable GroupRecord findGroup() {
         if (shard >= 0) {
             // A node that has not replayed its log may have an old table of users.
-            GroupRecord ready = context.resolver().hasReplayedLog() ? context.locator().directory().shard(shard) : null;
+            GroupRecord ready = context.resolver().hasReplayedLog()
+                    ? context.locator().directory().shard(shard)
+                    : null;
             if (ready == null) {
                 waitForGroup(CREATION_WAIT_FACTOR * context.locator().waitNanos());
             } else {
@@ -286,8 +288,7 @@ final class GroupRoute {
 
     private void waitForGroup(long timeoutNanos) {
         long now = context.now();
-        while (!held.isEmpty()
-                && now - held.getFirst().since() > timeoutNanos) {
+        while (!held.isEmpty() && now - held.getFirst().since() > timeoutNanos) {
             held.remove().fail("CLUSTERDOWN no replica of the group '" + name + "' can be reached; nothing was done");
         }
         if (!held.isEmpty()) {

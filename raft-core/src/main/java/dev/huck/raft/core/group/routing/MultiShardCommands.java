@@ -55,7 +55,9 @@ final class MultiShardCommands {
         }
         List<ShardRoutes.Part> parts = new ArrayList<>();
         places.forEach((shard, arguments) -> parts.add(new ShardRoutes.Part(
-                routes.route(shard), Command.of(command.name(), arguments.stream().map(command::bytes).toArray()))));
+                routes.route(shard),
+                Command.of(
+                        command.name(), arguments.stream().map(command::bytes).toArray()))));
         routes.merge(request, parts, Set.of("mset", "del", "unlink").contains(command.name()), respond);
         return true;
     }
@@ -74,18 +76,29 @@ final class MultiShardCommands {
 
     /** Runs a command for which {@link #coversAllShards} is true. */
     void cover(RoutedCommand request, Command command) {
-        List<ShardRoutes.Part> parts = command.name().equals("scan") ? List.of() : routes.parts(routes.covered(), command);
+        List<ShardRoutes.Part> parts =
+                command.name().equals("scan") ? List.of() : routes.parts(routes.covered(), command);
         switch (command.name()) {
             case "scan" -> new ShardScan(routes, request, command).start();
             case "dbsize" -> routes.merge(request, parts, false, MultiShardCommands::sum);
             case "keys" ->
-                routes.merge(request, parts, false, (results, reply) ->
-                        bulks(results.stream().flatMap(keys -> elements(keys).stream()).toList(), reply));
-            case "randomkey" -> routes.merge(request, parts, false, (results, reply) -> {
-                List<Result> keys = results.stream().filter(Result.Bulk.class::isInstance).toList();
-                long random = Long.reverse(request.since() * 0x9E3779B97F4A7C15L);
-                bulk(keys.isEmpty() ? new Result.Nil() : keys.get(Math.floorMod(random, keys.size())), reply);
-            });
+                routes.merge(
+                        request,
+                        parts,
+                        false,
+                        (results, reply) -> bulks(
+                                results.stream()
+                                        .flatMap(keys -> elements(keys).stream())
+                                        .toList(),
+                                reply));
+            case "randomkey" ->
+                routes.merge(request, parts, false, (results, reply) -> {
+                    List<Result> keys = results.stream()
+                            .filter(Result.Bulk.class::isInstance)
+                            .toList();
+                    long random = Long.reverse(request.since() * 0x9E3779B97F4A7C15L);
+                    bulk(keys.isEmpty() ? new Result.Nil() : keys.get(Math.floorMod(random, keys.size())), reply);
+                });
             default -> routes.merge(request, parts, true, (results, reply) -> reply.ok());
         }
     }
@@ -97,15 +110,24 @@ final class MultiShardCommands {
 
     /** Answers {@code WAIT} or {@code WAITAOF} with the lowest counts of the shards that the client has used. */
     void await(RoutedCommand request, Command command) {
-        List<GroupRoute> used = routes.used().isEmpty() ? List.of(routes.routeOf(CommandSlots.NONE)) : List.copyOf(routes.used());
-        routes.merge(request, used.stream().map(route -> new ShardRoutes.Part(route, command)).toList(), false, MultiShardCommands::minimum);
+        List<GroupRoute> used =
+                routes.used().isEmpty() ? List.of(routes.routeOf(CommandSlots.NONE)) : List.copyOf(routes.used());
+        routes.merge(
+                request,
+                used.stream().map(route -> new ShardRoutes.Part(route, command)).toList(),
+                false,
+                MultiShardCommands::minimum);
     }
 
     /** Runs a command such as {@code SAVE} in the default group and the shards, and answers as the default group does. */
     void broadcast(RoutedCommand request, Command command) {
         List<ShardRoutes.Part> parts = new ArrayList<>(List.of(new ShardRoutes.Part(routes.home, command)));
         parts.addAll(routes.parts(routes.covered(), command));
-        routes.merge(request, parts, false, (results, reply) -> reply.simple(results.get(0).asString()));
+        routes.merge(
+                request,
+                parts,
+                false,
+                (results, reply) -> reply.simple(results.get(0).asString()));
     }
 
     /** Opens a session in the default group, and then under the same id in all shards. */
@@ -116,7 +138,10 @@ final class MultiShardCommands {
                 return;
             }
             // A shard that is down has no session, and later tells the client to open another one.
-            routes.gather(request, routes.parts(routes.all(), Command.of("raft", "session", "open", id.value())), all -> request.answer(opened.get(0)));
+            routes.gather(
+                    request,
+                    routes.parts(routes.all(), Command.of("raft", "session", "open", id.value())),
+                    all -> request.answer(opened.get(0)));
         });
     }
 
@@ -124,7 +149,12 @@ final class MultiShardCommands {
     void closeSession(RoutedCommand request, Command command) {
         List<ShardRoutes.Part> parts = new ArrayList<>(routes.parts(routes.all(), command));
         parts.add(new ShardRoutes.Part(routes.home, command));
-        routes.merge(request, parts, false, (results, reply) -> reply.integer(results.stream().mapToLong(Result::asLong).max().orElse(0)));
+        routes.merge(
+                request,
+                parts,
+                false,
+                (results, reply) -> reply.integer(
+                        results.stream().mapToLong(Result::asLong).max().orElse(0)));
     }
 
     private static void sum(List<Result> results, Reply reply) {
@@ -136,7 +166,8 @@ final class MultiShardCommands {
         if (results.get(0) instanceof Result.Array first) {
             reply.array(first.elements().size());
             IntStream.range(0, first.elements().size())
-                    .forEach(i -> minimum(results.stream().map(each -> elements(each).get(i)).toList(), reply));
+                    .forEach(i -> minimum(
+                            results.stream().map(each -> elements(each).get(i)).toList(), reply));
         } else {
             reply.integer(results.stream().mapToLong(Result::asLong).min().orElse(0));
         }

@@ -169,7 +169,8 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
         if (machine == null || machine.commands().specs().isEmpty()) {
             return ask(handler -> handler.knows(command));
         }
-        return machine.commands().contains(command.name()) || home.context().commands().lookUp(command).isBuiltIn();
+        return machine.commands().contains(command.name())
+                || home.context().commands().lookUp(command).isBuiltIn();
     }
 
     @Override

@@ -31,7 +31,8 @@ final class SessionGaps {
     private final Map<Long, Sequence> sequences = new LinkedHashMap<>();
 
     /** Records that a command goes to a shard. Returns the command that must precede it there; null if none is needed. */
-    @Nullable Command skipBefore(SessionTag tag, int shard) {
+    @Nullable
+    Command skipBefore(SessionTag tag, int shard) {
         Sequence sequence = sequences.remove(tag.session());
         if (sequence == null || sequence.last != tag.sequence() - 1) {
             sequence = new Sequence(tag.sequence());
@@ -45,6 +46,13 @@ final class SessionGaps {
         long from = Math.max(tag.firstUnanswered(), previous == null ? sequence.first : previous + 1);
         return from == tag.sequence()
                 ? null
-                : Command.of(SessionTag.ENGINE, "session", "skip", tag.session(), from, tag.firstUnanswered(), tag.sequence() - 1);
+                : Command.of(
+                        SessionTag.ENGINE,
+                        "session",
+                        "skip",
+                        tag.session(),
+                        from,
+                        tag.firstUnanswered(),
+                        tag.sequence() - 1);
     }
 }

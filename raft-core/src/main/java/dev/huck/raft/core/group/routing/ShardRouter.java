@@ -148,7 +148,8 @@ final class ShardRouter {
         }
     }
 
-    private void routeInTransaction(RoutedCommand request, Command command, @Nullable CommandSpec spec, ClientHandler handler) {
+    private void routeInTransaction(
+            RoutedCommand request, Command command, @Nullable CommandSpec spec, ClientHandler handler) {
         switch (command.name()) {
             case "multi", "watch" -> routes.home.add(request); // The handler refuses them.
             case "exec", "discard" -> {
@@ -168,7 +169,10 @@ final class ShardRouter {
                     if (spec == null) {
                         sharding().check(command); // A transaction may have the node's SELECT.
                     }
-                    transaction.queue(request, command, spec != null && isValid ? requireOneShard(spec, command) : CommandSlots.NONE);
+                    transaction.queue(
+                            request,
+                            command,
+                            spec != null && isValid ? requireOneShard(spec, command) : CommandSlots.NONE);
                 } catch (CommandException e) {
                     transaction.refuse(request, ApplicationErrors.message(e));
                 }
@@ -193,7 +197,8 @@ final class ShardRouter {
                 switch (spec.name()) {
                     case "info" -> () -> info(request, command);
                     case "wait", "waitaof" -> () -> multiShard.await(request, command);
-                    case "save", "bgsave", "raftsnapshot", "config|resetstat" -> () -> multiShard.broadcast(request, command);
+                    case "save", "bgsave", "raftsnapshot", "config|resetstat" ->
+                        () -> multiShard.broadcast(request, command);
                     case "raft|session|open" -> () -> multiShard.openSession(request, command);
                     case "raft|session|close" -> () -> multiShard.closeSession(request, command);
                     case "raft|session|do" -> () -> routeInSession(request, command);
@@ -208,7 +213,9 @@ final class ShardRouter {
                 request.onAnswer().accept(reply);
                 routes.gate.open();
             });
-        } else if (spec.flags().contains("may_replicate") || spec.flags().contains("admin") || command.name().equals("cluster")) {
+        } else if (spec.flags().contains("may_replicate")
+                || spec.flags().contains("admin")
+                || command.name().equals("cluster")) {
             routes.afterEarlierCommands(() -> routes.home.add(request));
         } else {
             routes.home.add(request);
@@ -245,14 +252,18 @@ final class ShardRouter {
                 routes.gate.open();
                 return;
             }
-            context.locator().shards().awaitSharedState().thenAccept(isSynced -> routes.gate.open(() -> {
-                if (isSynced) {
-                    request.onAnswer().accept(reply);
-                } else {
-                    context.output().consume(reply);
-                    request.fail("UNKNOWN the change is recorded, but a shard that is busy or has no leader gets it only later");
-                }
-            }));
+            context.locator()
+                    .shards()
+                    .awaitSharedState()
+                    .thenAccept(isSynced -> routes.gate.open(() -> {
+                        if (isSynced) {
+                            request.onAnswer().accept(reply);
+                        } else {
+                            context.output().consume(reply);
+                            request.fail(
+                                    "UNKNOWN the change is recorded, but a shard that is busy or has no leader gets it only later");
+                        }
+                    }));
         });
     }
 
@@ -260,14 +271,19 @@ final class ShardRouter {
     private void info(RoutedCommand request, Command command) {
         List<ShardRoutes.Part> parts = new ArrayList<>(List.of(new ShardRoutes.Part(routes.home, command)));
         parts.addAll(routes.parts(ShardedInfo.needsShards(command) ? routes.covered() : List.of(), command));
-        boolean hasMemoryLimit = !machine().settings().getOrDefault("maxmemory", "0").equals("0");
+        boolean hasMemoryLimit =
+                !machine().settings().getOrDefault("maxmemory", "0").equals("0");
         routes.gather(request, parts, replies -> {
             List<Result> texts = replies.stream().map(RecordedOutput::decode).toList();
             if (texts.get(0).isError()) {
                 request.answer(replies.get(0));
                 return;
             }
-            List<String> shards = texts.stream().skip(1).filter(text -> !text.isError()).map(Result::asString).toList();
+            List<String> shards = texts.stream()
+                    .skip(1)
+                    .filter(text -> !text.isError())
+                    .map(Result::asString)
+                    .toList();
             ShardedInfo info = new ShardedInfo(texts.get(0).asString());
             info.addShards(shards, hasMemoryLimit && !shards.isEmpty());
             info.describeNode(routes.count(), parts.size() - 1 - shards.size(), routes.isClusterPort);
@@ -285,12 +301,16 @@ final class ShardRouter {
                 ? List.copyOf(routes.used())
                 : routes.covered().stream().map(routes::route).toList();
         routes.gate.close();
-        routes.gather(request.asOwner(), tracked.stream().map(route -> new ShardRoutes.Part(route, PING)).toList(), replies -> {
-            if (tracking != null && replies.stream().anyMatch(reply -> ReplyCodec.errorOf(reply.bytes()) != null)) {
-                context.output().disconnect(); // The client would miss invalidations.
-            }
-            routes.gate.open();
-        });
+        routes.gather(
+                request.asOwner(),
+                tracked.stream().map(route -> new ShardRoutes.Part(route, PING)).toList(),
+                replies -> {
+                    if (tracking != null
+                            && replies.stream().anyMatch(reply -> ReplyCodec.errorOf(reply.bytes()) != null)) {
+                        context.output().disconnect(); // The client would miss invalidations.
+                    }
+                    routes.gate.open();
+                });
     }
 
     /** Ends the transaction, as {@code RESET} does. */

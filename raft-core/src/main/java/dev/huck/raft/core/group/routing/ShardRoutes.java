@@ -59,7 +59,10 @@ final class ShardRoutes {
 
     /** Returns the route for a slot, or for a command without keys. */
     GroupRoute routeOf(int slot) {
-        return route(slot >= 0 ? HashSlot.shardOf(slot, count()) : covered().stream().findFirst().orElse(0));
+        return route(
+                slot >= 0
+                        ? HashSlot.shardOf(slot, count())
+                        : covered().stream().findFirst().orElse(0));
     }
 
     /** Returns the routes that the client has used. Thread-safe. */
@@ -144,10 +147,17 @@ final class ShardRoutes {
      */
     void merge(RoutedCommand request, List<Part> parts, boolean isWrite, BiConsumer<List<Result>, Reply> respond) {
         gather(request, parts, replies -> {
-            List<String> errors = replies.stream().map(reply -> ReplyCodec.errorOf(reply.bytes())).filter(Objects::nonNull).toList();
-            String unknown = errors.stream().filter(error -> error.startsWith("UNKNOWN ")).findAny().orElse(null);
+            List<String> errors = replies.stream()
+                    .map(reply -> ReplyCodec.errorOf(reply.bytes()))
+                    .filter(Objects::nonNull)
+                    .toList();
+            String unknown = errors.stream()
+                    .filter(error -> error.startsWith("UNKNOWN "))
+                    .findAny()
+                    .orElse(null);
             if (errors.isEmpty()) {
-                List<Result> results = replies.stream().map(RecordedOutput::decode).toList();
+                List<Result> results =
+                        replies.stream().map(RecordedOutput::decode).toList();
                 request.answer(reply -> respond.accept(results, reply));
             } else if (unknown != null) {
                 request.fail(unknown);

@@ -47,7 +47,8 @@ final class ShardScan {
             finish(0);
             return;
         }
-        Object[] arguments = IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
+        Object[] arguments =
+                IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
         arguments[0] = Long.toUnsignedString(cursor);
         routes.gather(request, routes.parts(List.of(shard), Command.of("scan", arguments)), replies -> {
             if (!(replies.get(0).decode() instanceof Result.Array page)) {

@@ -13,7 +13,16 @@ import java.util.stream.IntStream;
 final class ShardedInfo {
     /** The sections with figures of the shards. */
     private static final Set<String> SECTIONS = Set.of(
-            "all", "everything", "default", "clients", "memory", "persistence", "stats", "commandstats", "latencystats", "keyspace");
+            "all",
+            "everything",
+            "default",
+            "clients",
+            "memory",
+            "persistence",
+            "stats",
+            "commandstats",
+            "latencystats",
+            "keyspace");
 
     /** The fields that are added up, beside all fields of the sections {@code Keyspace} and {@code Commandstats}. */
     private static final Set<String> SUMS = Set.of(
@@ -42,7 +51,8 @@ final class ShardedInfo {
     /** Whether the command asks for figures of the shards. */
     static boolean needsShards(Command info) {
         return info.count() == 0
-                || IntStream.range(0, info.count()).anyMatch(i -> SECTIONS.contains(info.string(i).toLowerCase(Locale.ROOT)));
+                || IntStream.range(0, info.count())
+                        .anyMatch(i -> SECTIONS.contains(info.string(i).toLowerCase(Locale.ROOT)));
     }
 
     private static Map<String, Map<String, String>> parse(String text) {
@@ -66,16 +76,21 @@ final class ShardedInfo {
             set("Memory", "maxmemory", "0");
         }
         for (String reply : replies) {
-            parse(reply).forEach((title, fields) -> fields.forEach((name, value) -> {
-                Map<String, String> own = sections.computeIfAbsent(title, none -> new LinkedHashMap<>());
-                if (title.equals("Keyspace") || title.equals("Commandstats")) {
-                    own.merge(name, value, ShardedInfo::addLists);
-                } else if (SUMS.contains(name) || (hasMemoryLimit && (name.equals("used_memory") || name.equals("maxmemory")))) {
-                    own.merge(name, value, (sum, more) -> Long.toString(Long.parseLong(sum) + Long.parseLong(more)));
-                } else if (title.equals("Latencystats")) {
-                    own.putIfAbsent(name, value);
-                }
-            }));
+            parse(reply)
+                    .forEach((title, fields) -> fields.forEach((name, value) -> {
+                        Map<String, String> own = sections.computeIfAbsent(title, none -> new LinkedHashMap<>());
+                        if (title.equals("Keyspace") || title.equals("Commandstats")) {
+                            own.merge(name, value, ShardedInfo::addLists);
+                        } else if (SUMS.contains(name)
+                                || (hasMemoryLimit && (name.equals("used_memory") || name.equals("maxmemory")))) {
+                            own.merge(
+                                    name,
+                                    value,
+                                    (sum, more) -> Long.toString(Long.parseLong(sum) + Long.parseLong(more)));
+                        } else if (title.equals("Latencystats")) {
+                            own.putIfAbsent(name, value);
+                        }
+                    }));
         }
         for (String name : List.of("used_memory", "maxmemory")) {
             String bytes = sections.getOrDefault("Memory", Map.of()).get(name);
@@ -95,7 +110,10 @@ final class ShardedInfo {
         sum.replace("usec_per_call", sum.getOrDefault("usec", 0.0) / Math.max(1, sum.getOrDefault("calls", 0.0)));
         return sum.entrySet().stream()
                 .map(each -> String.format(
-                        Locale.ROOT, each.getKey().equals("usec_per_call") ? "%s=%.2f" : "%s=%.0f", each.getKey(), each.getValue()))
+                        Locale.ROOT,
+                        each.getKey().equals("usec_per_call") ? "%s=%.2f" : "%s=%.0f",
+                        each.getKey(),
+                        each.getValue()))
                 .collect(Collectors.joining(","));
     }
 
@@ -106,7 +124,8 @@ final class ShardedInfo {
     private static Map<String, Double> numbers(String list) {
         Map<String, Double> numbers = new LinkedHashMap<>();
         for (String pair : list.split(",")) {
-            numbers.put(pair.substring(0, pair.indexOf('=')), Double.parseDouble(pair.substring(pair.indexOf('=') + 1)));
+            numbers.put(
+                    pair.substring(0, pair.indexOf('=')), Double.parseDouble(pair.substring(pair.indexOf('=') + 1)));
         }
         return numbers;
     }
@@ -138,7 +157,8 @@ final class ShardedInfo {
         StringBuilder text = new StringBuilder();
         sections.forEach((title, fields) -> {
             text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
-            fields.forEach((name, value) -> text.append(name).append(':').append(value).append("\r\n"));
+            fields.forEach(
+                    (name, value) -> text.append(name).append(':').append(value).append("\r\n"));
         });
         return text.toString();
     }

@@ -60,7 +60,8 @@ final class ShardedTransaction {
         GroupRoute route = routes.routeOf(slot);
         watched = route;
         routes.send(route, request.answering(reply -> {
-            hasWatchFailed |= route.equals(watched) && ReplyCodec.errorOf(reply.output().bytes()) != null;
+            hasWatchFailed |=
+                    route.equals(watched) && ReplyCodec.errorOf(reply.output().bytes()) != null;
             request.onAnswer().accept(reply);
         }));
     }
@@ -89,7 +90,8 @@ final class ShardedTransaction {
     void queue(RoutedCommand request, Command command, int slot) {
         QueuedCommands transaction = Objects.requireNonNull(queued);
         transaction.slot = CommandSlots.join(transaction.slot, slot);
-        transaction.needsShard |= routes.context.home().context().commands().lookUp(command).spec() == null;
+        transaction.needsShard |=
+                routes.context.home().context().commands().lookUp(command).spec() == null;
         ByteBuffer copy = ByteBuffer.allocate(command.encodedLength());
         command.encode(copy);
         routes.home.add(request.answering(reply -> {
@@ -133,7 +135,8 @@ final class ShardedTransaction {
         } else {
             GroupRoute route = routes.routeOf(slot);
             routes.send(route, exec.part(MULTI, routes.context.output()::consume));
-            transaction.commands.forEach(command -> routes.send(route, exec.part(command, routes.context.output()::consume)));
+            transaction.commands.forEach(
+                    command -> routes.send(route, exec.part(command, routes.context.output()::consume)));
             routes.send(route, exec);
             clear();
         }

@@ -39,7 +39,8 @@ public final class DirectoryUpdater {
                 group.nodes().forEach(node -> counts.merge(node, 1, Integer::sum));
             }
         }
-        return directory.with(directory.shards().withShardsPerNode(counts.values().stream().reduce(1, Math::max)));
+        return directory.with(
+                directory.shards().withShardsPerNode(counts.values().stream().reduce(1, Math::max)));
     }
 
     private static GroupDirectory shard(GroupDirectory directory, int count) {
@@ -52,7 +53,8 @@ public final class DirectoryUpdater {
     private static GroupDirectory change(GroupDirectory directory, Command command) {
         return switch (command.string(1)) {
             case "shards" -> shard(directory, (int) command.integer(2));
-            case "port" -> directory.with(directory.shards().withClusterPort(command.string(2), (int) command.integer(3)));
+            case "port" ->
+                directory.with(directory.shards().withClusterPort(command.string(2), (int) command.integer(3)));
             case "create" -> create(directory, command);
             case "drain" -> drain(directory, command.string(2), command.is(3, "true"));
             case "rebalance" -> directory.withOperations(directory.drained(), command.is(2, "true"));
@@ -131,7 +133,9 @@ public final class DirectoryUpdater {
                 yield directory.without(group.name());
             }
             case "synced" ->
-                directory.with(directory.shards().withSynced(directory.shards().shardOf(group.name()), command.integer(ARGUMENT)));
+                directory.with(directory
+                        .shards()
+                        .withSynced(directory.shards().shardOf(group.name()), command.integer(ARGUMENT)));
             case "abandon" -> group.isReady() ? directory : directory.without(group.name());
             case "place" -> {
                 List<String> nodes = words(command, ARGUMENT + 1);
@@ -171,7 +175,8 @@ public final class DirectoryUpdater {
             throw new CommandException("BUSY the group '" + group.name() + "' is still being created; try again");
         }
         GroupRecord.Placement before = group.placement();
-        int missing = isPinned ? 0 : Math.max(0, before.missing() + before.nodes().size() - nodes.size());
+        int missing =
+                isPinned ? 0 : Math.max(0, before.missing() + before.nodes().size() - nodes.size());
         GroupRecord placed = group.with(new GroupRecord.Placement(nodes, isPinned, before.version() + 1, missing));
         return nodes.contains(group.leader().preferred()) ? placed : prefer(placed, nodes.get(nodes.size() - 1));
     }

@@ -27,9 +27,11 @@ public record GroupDirectory(
         SortedMap<String, GroupRecord> groups,
         SortedSet<String> drained,
         boolean isRebalancing,
-        long cancellations, ShardTable shards) {
+        long cancellations,
+        ShardTable shards) {
     /** The directory of a cluster that has never had a second group. */
-    public static final GroupDirectory EMPTY = new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0, ShardTable.NONE);
+    public static final GroupDirectory EMPTY =
+            new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0, ShardTable.NONE);
 
     /** The first version of the peer protocol with groups. */
     public static final int MIN_PROTOCOL = 4;
@@ -103,8 +105,8 @@ public record GroupDirectory(
     public GroupDirectory restoredOn(String node, Set<String> empty) {
         GroupDirectory restored = withOperations(new TreeSet<>(), false).with(isSharded() ? shards.restored() : shards);
         for (GroupRecord group : groups.values()) {
-            restored = restored.with(
-                    group.refounded(0, !empty.contains(group.name()), group.placement().startingOn(node), List.of()));
+            restored = restored.with(group.refounded(
+                    0, !empty.contains(group.name()), group.placement().startingOn(node), List.of()));
         }
         return restored;
     }

@@ -30,7 +30,7 @@ public final class GroupDirectoryCodec {
         out.writeBoolean(directory.isRebalancing());
         out.writeLong(directory.cancellations());
         writeNames(directory.drained(), out);
- write(directory.shards(), out);
+        write(directory.shards(), out);
         out.writeInt(directory.groups().size());
         for (GroupRecord group : directory.groups().values()) {
             write(group, out);
@@ -99,7 +99,7 @@ public final class GroupDirectoryCodec {
         boolean isRebalancing = in.readBoolean();
         long cancellations = in.readLong();
         SortedSet<String> drained = new TreeSet<>(readNames(in));
- ShardTable shards = readShards(in);
+        ShardTable shards = readShards(in);
         SortedMap<String, GroupRecord> groups = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             GroupRecord group = new GroupRecord(

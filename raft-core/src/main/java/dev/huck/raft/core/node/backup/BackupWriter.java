@@ -193,8 +193,10 @@ final class BackupWriter {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         SnapshotInfo snapshot = snapshots.newestWithData();
-        // An idle group refuses to take another snapshot. Writing its last one again shows that the backup is up to date.
-        boolean isUpToDate = snapshot != null && snapshot.position().index() >= admin.status().appliedIndex();
+        // An idle group refuses to take another snapshot. Writing its last one again shows that the backup is up to
+        // date.
+        boolean isUpToDate = snapshot != null
+                && snapshot.position().index() >= admin.status().appliedIndex();
         if (taken.isCompletedExceptionally() && !isUpToDate) {
             Throwable cause = taken.handle((index, failure) -> failure).join();
             throw new IOException("no snapshot was taken: " + cause.getMessage(), cause);

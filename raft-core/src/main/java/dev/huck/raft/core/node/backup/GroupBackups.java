@@ -116,11 +116,13 @@ final class GroupBackups implements Backups {
         long cluster = status.clusterId();
         GroupArchive group = replica == null
                 ? null
-                : new GroupArchive(ArchiveFolder.of(node.root(), homeCluster), replica.group(), replica.groupId(), cluster);
+                : new GroupArchive(
+                        ArchiveFolder.of(node.root(), homeCluster), replica.group(), replica.groupId(), cluster);
         Path root = group == null ? node.root() : group.root();
         LogArchiver log = archiver;
         if (log == null) {
-            log = new LogArchiver(root, cluster, status.storeId(), node.options().backupInterval(), queue);
+            log = new LogArchiver(
+                    root, cluster, status.storeId(), node.options().backupInterval(), queue);
             archiver = log;
         }
         node.requireRoot();
@@ -185,13 +187,15 @@ final class GroupBackups implements Backups {
         String failure = archiveFailure;
         failure = failure == null ? backupFailure : failure;
         if (failure == null && lagNanos() > MAX_LAG_NANOS) {
-            failure = node.root() + " has not accepted the log for " + TimeUnit.NANOSECONDS.toSeconds(lagNanos()) + " s";
+            failure =
+                    node.root() + " has not accepted the log for " + TimeUnit.NANOSECONDS.toSeconds(lagNanos()) + " s";
         }
         Optional<Duration> age = age();
         String detail =
                 age.map(each -> "the newest is " + each.toSeconds() + " s old").orElse("there is none yet");
         Duration waited = age.orElse(Duration.ofNanos(System.nanoTime() - startedAt));
-        boolean isOverdue = waited.compareTo(node.options().backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
+        boolean isOverdue =
+                waited.compareTo(node.options().backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
         return new Health.Check(
                 Health.BACKUPS, failure == null && !isOverdue, prefix() + (failure == null ? detail : failure));
     }

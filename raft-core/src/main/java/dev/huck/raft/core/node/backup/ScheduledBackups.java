@@ -184,7 +184,8 @@ public final class ScheduledBackups implements Backups {
     }
 
     private void writeBackups() {
-        long cleanupInterval = Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
+        long cleanupInterval =
+                Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
         long cleanedAt = System.nanoTime();
         while (!home.isStopped()) {
             groups.forEach(GroupBackups::writeBackupIfDue);

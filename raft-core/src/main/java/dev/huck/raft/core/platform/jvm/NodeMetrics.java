@@ -137,6 +137,7 @@ public final class NodeMetrics {
     }
 
     private static void addAll(Map<String, LatencyHistogram> from, Map<String, LatencyHistogram> to) {
-        from.forEach((name, times) -> to.computeIfAbsent(name, any -> newFineHistogram()).addAll(times));
+        from.forEach((name, times) ->
+                to.computeIfAbsent(name, any -> newFineHistogram()).addAll(times));
     }
 }

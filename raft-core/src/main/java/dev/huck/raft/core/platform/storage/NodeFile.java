@@ -181,7 +181,8 @@ public final class NodeFile implements AutoCloseable {
             NodeFileSlot first = readSlot(file, 0);
             NodeFileSlot second = readSlot(file, 1);
             NodeFileSlot newest = newest(first, second);
-            return new NodeRecordCopies(record(first), record(second), record(newest), newest != null && newest.hasGroups());
+            return new NodeRecordCopies(
+                    record(first), record(second), record(newest), newest != null && newest.hasGroups());
         }
     }
 

@@ -203,7 +203,9 @@ public final class SelfRegistration {
     private void joined() {
         joining = null;
         LOG.info(
-                environment.replica() == null ? "this node has joined the cluster: {}" : "this replica has joined its group: {}",
+                environment.replica() == null
+                        ? "this node has joined the cluster: {}"
+                        : "this replica has joined its group: {}",
                 addresses(view.get().configuration()));
     }
 

@@ -28,8 +28,10 @@ record AclSelector(
         boolean allChannels,
         List<String> channels,
         AclGroupRule groups) {
-    static final AclSelector NOTHING = new AclSelector(AclCommandRules.NONE, false, List.of(), false, List.of(), AclGroupRule.ALL);
-    static final AclSelector EVERYTHING = new AclSelector(AclCommandRules.ALL, true, List.of(), true, List.of(), AclGroupRule.ALL);
+    static final AclSelector NOTHING =
+            new AclSelector(AclCommandRules.NONE, false, List.of(), false, List.of(), AclGroupRule.ALL);
+    static final AclSelector EVERYTHING =
+            new AclSelector(AclCommandRules.ALL, true, List.of(), true, List.of(), AclGroupRule.ALL);
 
     /** The flags of Redis's key specifications that mean that a command modifies the key. */
     private static final Set<String> WRITE_ACCESS_FLAGS = Set.of("insert", "update", "delete");

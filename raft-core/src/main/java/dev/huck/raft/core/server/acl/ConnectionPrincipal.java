@@ -48,8 +48,7 @@ public final class ConnectionPrincipal {
      * @param remote the client's host:port
      * @param description supplies the description of the client for {@code ACL LOG}
      */
-    public ConnectionPrincipal(
-            Authenticator authenticator, String group, String remote, Supplier<String> description) {
+    public ConnectionPrincipal(Authenticator authenticator, String group, String remote, Supplier<String> description) {
         this.authenticator = authenticator;
         this.group = group;
         this.remote = remote;
@@ -132,7 +131,10 @@ public final class ConnectionPrincipal {
 
     /** Whether the connection's user is not restricted by key patterns. */
     public boolean mayUseAllKeys() {
-        return hasAllPermissions() || (user != null && user.root().allKeys() && user.root().groups().allows(group));
+        return hasAllPermissions()
+                || (user != null
+                        && user.root().allKeys()
+                        && user.root().groups().allows(group));
     }
 
     /** Returns the connection's user if group rules restrict that user; otherwise null. */

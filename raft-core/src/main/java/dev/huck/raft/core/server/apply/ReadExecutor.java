@@ -194,7 +194,8 @@ final class ReadExecutor {
     }
 
     private boolean readsKeys(QueuedClientCommand read) {
-        CommandSpec spec = read.command == null ? null : state.machine().commands().spec(read.command);
+        CommandSpec spec =
+                read.command == null ? null : state.machine().commands().spec(read.command);
         // An administrative read, such as the status of an import, is about the group itself.
         return spec == null
                 || (spec.flags().contains("readonly") && !spec.flags().contains("admin"))

@@ -497,7 +497,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     /** Whether the state machine is in service and has the state of the published directory. State machine thread only. */
     public boolean isStateCurrent() {
-        return state.outOfServiceError() == null && directory.get().isSame(state.clients().groups().get());
+        return state.outOfServiceError() == null
+                && directory.get().isSame(state.clients().groups().get());
     }
 
     /** Returns the directory of groups. Thread-safe. */

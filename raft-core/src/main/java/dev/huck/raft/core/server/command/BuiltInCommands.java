@@ -173,7 +173,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     public boolean submit(ClientHandler client, Command command) {
         try {
             if (isStandalone && !client.isOnClusterPort()) {
- RedisClusterCommands.refuseAsStandalone(command);
+                RedisClusterCommands.refuseAsStandalone(command);
             }
             BuiltInCommandHandler handler = commands.find(command);
             if (handler == null) {

@@ -41,7 +41,12 @@ final class ClientSessionCommands {
                             SessionTag.parse(command);
                             command.integer(5);
                         })
-                        .help("Tells a shard that numbers belong to other shards. Nodes send it by themselves.", "id", "first", "first-unanswered", "last"),
+                        .help(
+                                "Tells a shard that numbers belong to other shards. Nodes send it by themselves.",
+                                "id",
+                                "first",
+                                "first-unanswered",
+                                "last"),
                 ClientSessionCommands::skip);
     }
 

@@ -35,8 +35,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * so it also reaches the groups without a replica here. It has its own thread, for which nothing waits.
  */
 final class GroupBackupCommand {
-    private static final DateTimeFormatter FOLDER_NAME =
-            DateTimeFormatter.ofPattern("'manual-'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter FOLDER_NAME = DateTimeFormatter.ofPattern(
+                    "'manual-'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
     private static final long MAX_CHUNK_BYTES = 1 << 20;
 
     private final Options options;
@@ -52,7 +53,8 @@ final class GroupBackupCommand {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
                 CommandSpec.of("raft|group|backup", Arity.arity(2), "admin")
-                        .help("Writes a backup of every group to a new folder on this node's machine, and returns its path."),
+                        .help(
+                                "Writes a backup of every group to a new folder on this node's machine, and returns its path."),
                 (client, command) -> {
                     Groups groups = client.context().group().groups();
                     client.answerLater(
@@ -129,8 +131,8 @@ final class GroupBackupCommand {
             String id = fields.get(1).asString();
             long size = Long.parseLong(fields.get(3).asString());
             for (long at = 0; at < size; at += chunkBytes) {
-                byte[] bytes =
-                        ((Result.Bulk) ask(client, group, "snapshot", "read", id, "range", at, at + chunkBytes)).bytes();
+                byte[] bytes = ((Result.Bulk) ask(client, group, "snapshot", "read", id, "range", at, at + chunkBytes))
+                        .bytes();
                 file.write(at, bytes, 0, bytes.length);
             }
             file.force();

@@ -49,7 +49,8 @@ public final class ReadinessCheck {
                     Set<String> options = options(command);
                     client.answer(
                             reply -> {
-                                List<Check> checks = new ArrayList<>(of(cluster, client.runner()).checks());
+                                List<Check> checks = new ArrayList<>(
+                                        of(cluster, client.runner()).checks());
                                 checks.addAll(client.context().group().checks());
                                 answer(new Health(checks), options, reply);
                             },

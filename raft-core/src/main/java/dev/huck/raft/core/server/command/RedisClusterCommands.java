@@ -53,7 +53,13 @@ final class RedisClusterCommands {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.group("cluster");
         table.container("cluster", "Tells clients of Redis Cluster which node leads.");
-        addTopology(table, "info", "Returns whether a node leads, and how many there are.", false, this::info, ShardTopology::info);
+        addTopology(
+                table,
+                "info",
+                "Returns whether a node leads, and how many there are.",
+                false,
+                this::info,
+                ShardTopology::info);
         add(
                 table,
                 "links",
@@ -69,9 +75,27 @@ final class RedisClusterCommands {
                 "myshardid",
                 "Returns the id of the only shard, which is the cluster's id.",
                 view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)));
-        addTopology(table, "nodes", "Returns the members, one a line.", true, view -> reply -> reply.verbatim(nodes(view)), ShardTopology::nodes);
-        addTopology(table, "shards", "Returns the members and their roles.", true, view -> reply -> shards(view, reply), ShardTopology::shards);
-        addTopology(table, "slots", "Returns which node leads which slots.", false, view -> reply -> slots(view, reply), ShardTopology::slots);
+        addTopology(
+                table,
+                "nodes",
+                "Returns the members, one a line.",
+                true,
+                view -> reply -> reply.verbatim(nodes(view)),
+                ShardTopology::nodes);
+        addTopology(
+                table,
+                "shards",
+                "Returns the members and their roles.",
+                true,
+                view -> reply -> shards(view, reply),
+                ShardTopology::shards);
+        addTopology(
+                table,
+                "slots",
+                "Returns which node leads which slots.",
+                false,
+                view -> reply -> slots(view, reply),
+                ShardTopology::slots);
         table.add(
                 CommandSpec.of("cluster|keyslot", Arity.arity(2), "loading", "stale")
                         .help("Returns a key's slot.", "key"),
@@ -93,7 +117,11 @@ final class RedisClusterCommands {
                 CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
                         .help("Returns whether this node is the master, which means that it leads."),
                 (client, command) -> client.answer(
-                        reply -> role(topology.view(), isStandalone || client.context().group().isSharded(), reply), command));
+                        reply -> role(
+                                topology.view(),
+                                isStandalone || client.context().group().isSharded(),
+                                reply),
+                        command));
     }
 
     private static CommandSpec ignored(String name, String... flags) {
@@ -126,7 +154,10 @@ final class RedisClusterCommands {
         table.add(spec(name, help), (client, command) -> {
             Consumer<Reply> respond = reply -> {
                 if (client.context().group().isSharded()) {
-                    withShards.accept(new ShardTopology(topology.view(), client.runner().directory().get()), reply);
+                    withShards.accept(
+                            new ShardTopology(
+                                    topology.view(), client.runner().directory().get()),
+                            reply);
                 } else {
                     withoutShards.of(topology.view()).accept(reply);
                 }

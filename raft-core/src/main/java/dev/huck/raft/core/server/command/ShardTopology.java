@@ -1,13 +1,13 @@
 package dev.huck.raft.core.server.command;
 
-import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
-import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -41,7 +41,10 @@ final class ShardTopology {
         List<MemberInfo> members = view.status.members();
         for (int i = 0; i < members.size(); i++) {
             TopologyNode node = view.nodes.get(i);
-            int port = directory.shards().clusterPorts().getOrDefault(members.get(i).id(), node.port());
+            int port = directory
+                    .shards()
+                    .clusterPorts()
+                    .getOrDefault(members.get(i).id(), node.port());
             masters.add(new Master(node, port, new ArrayList<>(), i + 1));
         }
         List<String> ids = members.stream().map(MemberInfo::id).toList();
@@ -49,7 +52,10 @@ final class ShardTopology {
             GroupRecord group = directory.shard(shard);
             int leader = group == null ? -1 : ids.indexOf(group.leader().node());
             if (leader >= 0) {
-                assign(masters.get(leader).ranges(), HashSlot.firstOf(shard, shards), HashSlot.firstOf(shard + 1, shards) - 1);
+                assign(
+                        masters.get(leader).ranges(),
+                        HashSlot.firstOf(shard, shards),
+                        HashSlot.firstOf(shard + 1, shards) - 1);
             }
         }
     }
@@ -71,13 +77,17 @@ final class ShardTopology {
     }
 
     void info(Reply reply) {
-        int epoch = masters.stream().filter(master -> master.node().isSelf()).mapToInt(Master::epoch).sum();
+        int epoch = masters.stream()
+                .filter(master -> master.node().isSelf())
+                .mapToInt(Master::epoch)
+                .sum();
         reply.verbatim("cluster_state:" + (assignedSlots == HashSlot.COUNT ? "ok" : "fail")
                 + "\r\ncluster_slots_assigned:" + assignedSlots
                 + "\r\ncluster_slots_ok:" + assignedSlots
                 + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:0"
                 + "\r\ncluster_known_nodes:" + masters.size()
-                + "\r\ncluster_size:" + masters.stream().filter(master -> !master.ranges().isEmpty()).count()
+                + "\r\ncluster_size:"
+                + masters.stream().filter(master -> !master.ranges().isEmpty()).count()
                 + "\r\ncluster_current_epoch:" + masters.size()
                 + "\r\ncluster_my_epoch:" + epoch
                 + "\r\n");
@@ -92,7 +102,9 @@ final class ShardTopology {
             lines.append('@').append(node.port()).append(node.isSelf() ? " myself,master" : " master");
             lines.append(hasFailed(master) ? ",fail" : "").append(" - 0 0 ").append(master.epoch());
             lines.append(hasFailed(master) ? " disconnected" : " connected");
-            master.ranges().forEach(range -> lines.append(' ').append(range[0]).append('-').append(range[1]));
+            master.ranges()
+                    .forEach(range ->
+                            lines.append(' ').append(range[0]).append('-').append(range[1]));
             lines.append('\n');
         }
         reply.verbatim(lines.toString());
@@ -112,7 +124,8 @@ final class ShardTopology {
                     out.array(3);
                     out.integer(range[0]);
                     out.integer(range[1]);
-                    out.value(List.of(master.node().host(), master.port(), master.node().id(), Map.of()));
+                    out.value(List.of(
+                            master.node().host(), master.port(), master.node().id(), Map.of()));
                 });
             }
         }

@@ -629,7 +629,8 @@ public final class ClientHandler
     private boolean changesNothing(Command groupCommand) {
         CommandSpec spec = context.commands().lookUp(groupCommand).spec();
         AclScope scope = AclScope.of(spec, groupCommand, null);
-        return !scope.needsAllGroups() && (scope.group() == null || caller.group().equals(scope.group()));
+        return !scope.needsAllGroups()
+                && (scope.group() == null || caller.group().equals(scope.group()));
     }
 
     @Override

@@ -25,7 +25,8 @@ public record ConnectionSettings(
         ReadOptions reads) {
     /** Returns a copy with all permissions, for the commands that a node adds to those of its client. */
     public ConnectionSettings asOwner() {
-        ConnectionPrincipal.Login owner = login == null ? null : new ConnectionPrincipal.Login(login.user(), true, true);
+        ConnectionPrincipal.Login owner =
+                login == null ? null : new ConnectionPrincipal.Login(login.user(), true, true);
         return new ConnectionSettings(owner, name, protocol, database, isNoTouch, isCacheable, reads);
     }
 

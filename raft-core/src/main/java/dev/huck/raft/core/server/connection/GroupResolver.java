@@ -23,13 +23,14 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
         if (hasReplayedLog() && context.cluster().status().leader().isEmpty()) {
             return CompletableFuture.completedFuture(directory.get());
         }
-        return runner.readBarrier(2 * context.replicator().electionTimeoutMaxNanos()).handle((passed, failure) -> {
-            if (failure != null && !hasReplayedLog()) {
-                throw new HuckException.NotLeader(
-                        "CLUSTERDOWN this node does not know the groups until it has found a leader; nothing was done");
-            }
-            return directory.get();
-        });
+        return runner.readBarrier(2 * context.replicator().electionTimeoutMaxNanos())
+                .handle((passed, failure) -> {
+                    if (failure != null && !hasReplayedLog()) {
+                        throw new HuckException.NotLeader(
+                                "CLUSTERDOWN this node does not know the groups until it has found a leader; nothing was done");
+                    }
+                    return directory.get();
+                });
     }
 
     /** Returns a group of the {@linkplain #latest latest} directory; the stage fails if there is no such group. */

@@ -78,7 +78,8 @@ public final class LocalClient implements InternalClient {
                 runner,
                 remote,
                 true,
-                new ConnectionPrincipal(context.authenticator(), context.group().name(), remote, () -> "addr=" + remote));
+                new ConnectionPrincipal(
+                        context.authenticator(), context.group().name(), remote, () -> "addr=" + remote));
     }
 
     LocalClient(
@@ -226,7 +227,9 @@ public final class LocalClient implements InternalClient {
     /** Returns the error; null if the database is selected. */
     private @Nullable String trySelect(String number) {
         try {
-            return number.matches("\\d{1,9}") && session.select(Integer.parseInt(number)) ? null : "ERR DB index is out of range";
+            return number.matches("\\d{1,9}") && session.select(Integer.parseInt(number))
+                    ? null
+                    : "ERR DB index is out of range";
         } catch (CommandException e) {
             return e.getMessage();
         }

@@ -24,7 +24,8 @@ public final class AppliedGroupDirectory {
     long apply(Command command, Machine machine) {
         Sharding sharding = machine.sharding();
         if (DirectoryCommands.isShards(command) && !directory.isSharded() && (sharding == null || sharding.hasKeys())) {
-            throw new CommandException("ERR this cluster has keys and no shards, and only an empty cluster can get shards");
+            throw new CommandException(
+                    "ERR this cluster has keys and no shards, and only an empty cluster can get shards");
         }
         GroupDirectory before = directory;
         directory = DirectoryUpdater.apply(before, command);

@@ -89,7 +89,10 @@ public final class CommittedCommandRunner {
 
     /** Runs a write in the default group of a cluster with shards. */
     private void runShared(
-            Command command, AppliedWriteContext context, @Nullable Responder<Object> routed, ExactlyOneReplyGuard guard)
+            Command command,
+            AppliedWriteContext context,
+            @Nullable Responder<Object> routed,
+            ExactlyOneReplyGuard guard)
             throws StateMachineFault {
         Sharding sharding = state.machine().sharding();
         if (sharding == null || !sharding.isShared(command)) {

@@ -73,7 +73,7 @@ public final class SubscriptionRegistry implements SubscriberCounts {
     private int publishedInEntry;
 
     private Consumer<SubscriptionKey> onCountChanged = key -> {};
- private Consumer<PublishedMessage> onPublished = message -> {};
+    private Consumer<PublishedMessage> onPublished = message -> {};
 
     public SubscriptionRegistry() {
         for (SubscriptionType kind : SubscriptionType.values()) {

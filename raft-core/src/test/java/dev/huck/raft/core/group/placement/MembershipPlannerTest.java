@@ -44,7 +44,13 @@ class MembershipPlannerTest {
         members.put(
                 node,
                 new MemberInfo(
-                        node, storeId, node + ":1", voting, VersionRange.ONE, VersionRange.ONE, OptionalLong.of(applied)));
+                        node,
+                        storeId,
+                        node + ":1",
+                        voting,
+                        VersionRange.ONE,
+                        VersionRange.ONE,
+                        OptionalLong.of(applied)));
     }
 
     private List<Step> plan(String leader) {

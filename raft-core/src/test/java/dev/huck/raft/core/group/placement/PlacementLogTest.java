@@ -24,7 +24,13 @@ class PlacementLogTest {
                 new GroupRecord.Placement(List.of(wanted), false, 1),
                 new GroupRecord.Leadership(voter, 1, wanted),
                 List.of(new ReplicaRecord(2, voter, ReplicaRecord.State.VOTER, 9)));
-        return new GroupDirectory(3, new TreeMap<>(Map.of("orders", group)), new TreeSet<>(List.of(drained)), false, 0, GroupDirectory.EMPTY.shards());
+        return new GroupDirectory(
+                3,
+                new TreeMap<>(Map.of("orders", group)),
+                new TreeSet<>(List.of(drained)),
+                false,
+                0,
+                GroupDirectory.EMPTY.shards());
     }
 
     @Test
@@ -35,7 +41,8 @@ class PlacementLogTest {
         assertEquals(
                 List.of("draining node n1; replicas to move: 1"),
                 PlacementLog.describe(directory("n1", "n1"), draining, NODES));
-        assertEquals(List.of("moving the group 'orders' from n1 to n2"), PlacementLog.describe(draining, moving, NODES));
+        assertEquals(
+                List.of("moving the group 'orders' from n1 to n2"), PlacementLog.describe(draining, moving, NODES));
         assertEquals(
                 List.of("the group 'orders' now runs on n2; moves left: 0", "node n1 is drained, and can be removed"),
                 PlacementLog.describe(moving, drained, NODES));

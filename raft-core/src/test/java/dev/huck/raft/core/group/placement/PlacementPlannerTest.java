@@ -46,7 +46,8 @@ class PlacementPlannerTest {
     }
 
     private static int spread(Map<String, Integer> counts, List<String> nodes) {
-        List<Integer> all = nodes.stream().map(node -> counts.getOrDefault(node, 0)).toList();
+        List<Integer> all =
+                nodes.stream().map(node -> counts.getOrDefault(node, 0)).toList();
         return Collections.max(all) - Collections.min(all);
     }
 

@@ -21,7 +21,9 @@ class ReplyMergerTest {
     private void take() {
         ReplyMerger.Batch batch = merger.take();
         if (batch != null) {
-            batch.items().forEach(item -> written.add(ReplyCodec.errorOf(item.output().bytes())));
+            batch.items()
+                    .forEach(
+                            item -> written.add(ReplyCodec.errorOf(item.output().bytes())));
             releasedBytes += batch.reservedBytes();
         }
     }

@@ -25,10 +25,12 @@ class SessionGapsTest {
         for (int seed = 0; seed < 500; seed++) {
             Random random = new Random(seed);
             List<Integer> shardOf = random.ints(13, 0, 3).boxed().toList();
-            List<SessionTable> shards = Stream.generate(SessionTable::new).limit(3).toList();
+            List<SessionTable> shards =
+                    Stream.generate(SessionTable::new).limit(3).toList();
             shards.forEach(shard -> shard.open(7, 0, LIMITS));
             List<Long> executed = new ArrayList<>();
-            TreeSet<Long> unanswered = new TreeSet<>(LongStream.rangeClosed(1, 12).boxed().toList());
+            TreeSet<Long> unanswered =
+                    new TreeSet<>(LongStream.rangeClosed(1, 12).boxed().toList());
             SessionGaps gaps = new SessionGaps();
             int lossPercent = seed % 5 * 10;
             int rounds = 0;

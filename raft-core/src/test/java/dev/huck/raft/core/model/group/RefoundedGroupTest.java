@@ -29,7 +29,9 @@ class RefoundedGroupTest {
         assertTrue(orders.replicaOn("x").number() >= directory.get().nextId());
         assertFalse(restored.group("lost").isRestoring());
         assertEquals(Set.of(), restored.drained());
-        assertEquals(2, restored.restoredOn("y", Set.of()).group("orders").placement().missing());
+        assertEquals(
+                2,
+                restored.restoredOn("y", Set.of()).group("orders").placement().missing());
     }
 
     @Test

@@ -12,7 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AclGroupRuleTest {
-    private static final CommandSpec GET = CommandSpec.of("get", Arity.arity(1), "readonly").keys(1, 1, 1);
+    private static final CommandSpec GET =
+            CommandSpec.of("get", Arity.arity(1), "readonly").keys(1, 1, 1);
     private static final CommandSpec PING = CommandSpec.of("ping", Arity.arity(0));
     private static final CommandSpec USE = CommandSpec.of("raft|group|use", Arity.arity(3));
     private static final CommandSpec DROP = CommandSpec.of("raft|group|drop", Arity.arity(3), "admin");
@@ -26,7 +27,8 @@ class AclGroupRuleTest {
     }
 
     private static boolean allows(AclUser user, String group, CommandSpec spec, String line) {
-        Command command = Command.of(words(line).get(0), words(line).stream().skip(1).toArray());
+        Command command =
+                Command.of(words(line).get(0), words(line).stream().skip(1).toArray());
         return user.check(spec, command, AclScope.of(spec, command, group)) == null;
     }
 

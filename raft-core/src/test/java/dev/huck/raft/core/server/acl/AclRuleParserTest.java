@@ -122,7 +122,8 @@ class AclRuleParserTest {
         assertFalse(isAllowed(user, GET, "get", "w1"));
         assertEquals(
                 "This user has no permissions to access the 'r1' key",
-                user.check(DEL, Command.of("del", "w1", "r1"), new AclScope("default", false)).explanation());
+                user.check(DEL, Command.of("del", "w1", "r1"), new AclScope("default", false))
+                        .explanation());
     }
 
     /** An example is {@code SORT a GET b*}, whose keys depend on the sorted elements. */

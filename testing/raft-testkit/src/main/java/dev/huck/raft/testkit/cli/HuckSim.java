@@ -67,7 +67,8 @@ public final class HuckSim implements Callable<Integer> {
 
     @Option(
             names = "--groups",
-            description = "run clusters of 3 to 6 nodes with up to 5 further groups, which are created, moved and dropped")
+            description =
+                    "run clusters of 3 to 6 nodes with up to 5 further groups, which are created, moved and dropped")
     private boolean groups;
 
     @Option(

@@ -59,7 +59,8 @@ final class PlantedBug {
         if (needs.isEmpty()) {
             return true;
         }
-        SimulationRunProfile profile = SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all(), needsGroups());
+        SimulationRunProfile profile =
+                SimulationRunProfile.draw(new SimWorld(seed, null), SimFaultKind.all(), needsGroups());
         return needs.stream().allMatch(profile::has);
     }
 

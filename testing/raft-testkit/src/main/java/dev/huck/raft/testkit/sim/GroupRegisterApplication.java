@@ -55,7 +55,8 @@ final class GroupRegisterApplication implements SimApplication {
         this.defaultGroup = invariants.applied();
         this.workload = new GroupWorkload(world, profile, defaultGroup);
         for (int i = 1; i <= profile.clients; i++) {
-            clients.add(new GroupSwitchingClient(world, cluster.hosts(), workload, profile, i, this::names, this::count));
+            clients.add(
+                    new GroupSwitchingClient(world, cluster.hosts(), workload, profile, i, this::names, this::count));
         }
     }
 

@@ -182,7 +182,9 @@ public final class Simulation {
             long settledAt = world.now();
             application.verify();
             // A bare quorum needs all its nodes, so no minority can be disconnected from it.
-            if (world.violation() == null && !isBareQuorum && (!profile.hasGroups || world.random("end").chance(0.2))) {
+            if (world.violation() == null
+                    && !isBareQuorum
+                    && (!profile.hasGroups || world.random("end").chance(0.2))) {
                 if (!profile.hasGroups) {
                     checkMinorityOutage();
                 }
@@ -267,7 +269,8 @@ public final class Simulation {
         GroupOperator groups = faults.groupOperator();
         BooleanSupplier isSettled = () -> cluster.health().haveAllJoined() && groups.unsettled() == null;
         if (!tryRunUntil(isSettled, MOVES_NANOS)) {
-            world.violated("every move ends", groups.unsettled() + cluster.health().describeNodes());
+            world.violated(
+                    "every move ends", groups.unsettled() + cluster.health().describeNodes());
             return false;
         }
         GroupStall stall = new GroupStall(world, cluster);

@@ -163,7 +163,8 @@ public final class Storm {
      * @return the storm
      */
     public Storm comparingStatesEvery(int commandsBetween) {
-        return new Storm(machines, commands, programs, first, count, commandsBetween, comparesStates, faults, isSharded);
+        return new Storm(
+                machines, commands, programs, first, count, commandsBetween, comparesStates, faults, isSharded);
     }
 
     /**

@@ -62,7 +62,8 @@ public final class GroupWorkload {
         int key = random.nextInt(RegisterMachine.KEYS);
         OperationType kind = isRead
                 ? OperationType.GET
-                : List.of(OperationType.SET, OperationType.INCR, OperationType.APPEND).get(key % 3);
+                : List.of(OperationType.SET, OperationType.INCR, OperationType.APPEND)
+                        .get(key % 3);
         Consistency consistency = isRead ? profile.guaranteedConsistency(profile.consistency) : Consistency.HIGH;
         return new SimClientOperation(numbers.nextOperation(), connection, kind, key, world.now(), consistency, 0);
     }

@@ -145,8 +145,8 @@ public final class RegisterWorkload {
         // The connection may have gone on at another replica, while the first replica still had this write.
         boolean isUnordered = tag != 0 && sent.outcome == OperationOutcome.UNKNOWN;
         int connection = isUnordered ? newConnection() : sent.connection;
-        SimClientOperation operation = new SimClientOperation(
-                sent.id, connection, sent.kind, sent.key, sent.invoked, sent.consistency, floor);
+        SimClientOperation operation =
+                new SimClientOperation(sent.id, connection, sent.kind, sent.key, sent.invoked, sent.consistency, floor);
         operation.outcome = sent.outcome;
         operations.add(operation);
         return operation;

@@ -29,7 +29,11 @@ final class GroupHostEnvironment extends SimEnvironment {
     private final int processors;
 
     GroupHostEnvironment(
-            SimEnvironment plain, SimCluster cluster, SimWorld world, SimulationRunProfile profile, SimProcess process) {
+            SimEnvironment plain,
+            SimCluster cluster,
+            SimWorld world,
+            SimulationRunProfile profile,
+            SimProcess process) {
         super(plain);
         this.cluster = cluster;
         this.world = world;

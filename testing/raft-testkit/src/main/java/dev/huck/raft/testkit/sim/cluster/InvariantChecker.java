@@ -272,8 +272,7 @@ public final class InvariantChecker implements SimLog.LogObserver {
         ProcessChecks before = watched(process);
         boolean isFirst = before == null;
         if (before == null) {
-            before = new ProcessChecks(
-                    running, report, "n" + (process.host().number() + 1), syncWindow);
+            before = new ProcessChecks(running, report, "n" + (process.host().number() + 1), syncWindow);
             while (watched.size() <= process.number()) {
                 watched.add(null);
             }

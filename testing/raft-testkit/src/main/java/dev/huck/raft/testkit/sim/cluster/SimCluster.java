@@ -319,7 +319,9 @@ public final class SimCluster {
             Options.Builder options = setup.options(host, event -> corruption.onNodeEvent(process, event));
             application().configure(process, options);
             SimNodeHandle node = factory.open(
-                    profile.hasGroups ? new GroupHostEnvironment(environment, this, world, profile, process) : environment,
+                    profile.hasGroups
+                            ? new GroupHostEnvironment(environment, this, world, profile, process)
+                            : environment,
                     options.build(),
                     machines(process, io));
             process.opened(node);
@@ -473,7 +475,10 @@ public final class SimCluster {
         invariants.onProcessDied(process);
         // After a failed sync, lost data stays visible until the host reboots. The operator may or may not reboot it.
         boolean troubled = process.hasDiskFailed()
-                && (profile.hasGroups || host.disk().hasLostTopFolderNames() || hasUnrecordedSyncFailure(host) || random.nextBoolean());
+                && (profile.hasGroups
+                        || host.disk().hasLostTopFolderNames()
+                        || hasUnrecordedSyncFailure(host)
+                        || random.nextBoolean());
         boolean powerCut = troubled || (wanted && (!isCountedWhenWritten() || budget.mayLoseData(host)));
         boolean founding = host.log().last().index() > 0;
         boolean lost = powerCut && host.powerCut(isCountedWhenWritten());

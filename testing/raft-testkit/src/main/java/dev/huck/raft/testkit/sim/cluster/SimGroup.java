@@ -103,8 +103,7 @@ public final class SimGroup {
 
     /** Whether faults have removed so many folders that the group can't continue, and has to be dropped. */
     public boolean hasLostQuorum() {
-        return hasLostFounder
-                || (!lostStores.isEmpty() && !newest.isQuorum(store -> !lostStores.contains(store)));
+        return hasLostFounder || (!lostStores.isEmpty() && !newest.isQuorum(store -> !lostStores.contains(store)));
     }
 
     /** Whether the group has all its folders, and a quorum without any one of them. */

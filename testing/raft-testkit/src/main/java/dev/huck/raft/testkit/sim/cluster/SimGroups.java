@@ -95,7 +95,9 @@ public final class SimGroups {
         Node leader = homeLeader();
         return leader == null
                 ? List.of()
-                : leader.groups().list().stream().filter(group -> group.id() != 0).toList();
+                : leader.groups().list().stream()
+                        .filter(group -> group.id() != 0)
+                        .toList();
     }
 
     // ---- folders
@@ -107,7 +109,9 @@ public final class SimGroups {
                 ReplicaFile.read(folder.disk().mount(new IoCrashInjector(() -> {}), SimIoModel.NONE)));
         SimGroup group = byId.get(identity.groupId());
         if (group == null) {
-            group = byOwnKind.containsKey(identity.kind()) ? withOwnKind(identity.kind()) : new SimGroup(world, profile);
+            group = byOwnKind.containsKey(identity.kind())
+                    ? withOwnKind(identity.kind())
+                    : new SimGroup(world, profile);
             byId.put(identity.groupId(), group);
             count("groups founded");
         }

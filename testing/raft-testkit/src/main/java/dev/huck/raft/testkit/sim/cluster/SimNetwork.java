@@ -245,7 +245,8 @@ public final class SimNetwork {
             return;
         }
         Gateway gateway = process.gateway();
-        if (gateway == null || (sender != null && left < reconnectedAt[sender.host().number()][target.number()])) {
+        if (gateway == null
+                || (sender != null && left < reconnectedAt[sender.host().number()][target.number()])) {
             return;
         }
         if (world.isTraced()) {

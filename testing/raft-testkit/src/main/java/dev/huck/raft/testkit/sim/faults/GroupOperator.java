@@ -124,7 +124,9 @@ public final class GroupOperator {
     /** The removed node later joins again, with empty disks. */
     private boolean removeDrainedNode() {
         Node leader = groups.homeLeader();
-        if (leader == null || leader.status().members().size() <= 3 || !cluster.health().isFullyHealthy()) {
+        if (leader == null
+                || leader.status().members().size() <= 3
+                || !cluster.health().isFullyHealthy()) {
             return false;
         }
         for (GroupPlacement.NodeLoad node : leader.groups().placement().nodes()) {
@@ -181,7 +183,8 @@ public final class GroupOperator {
                 drop(cluster.leader(), info.name());
             } else if (isOnLostNode) {
                 // The lost node can be removed only when it has no replica. Its replacement must not be drained.
-                List<String> left = info.nodes().stream().filter(intact::contains).toList();
+                List<String> left =
+                        info.nodes().stream().filter(intact::contains).toList();
                 ask(cluster.leader(), "cancel", "", Groups::cancel);
                 place(cluster.leader(), info.name(), left.isEmpty() ? intact.subList(0, 1) : left);
             }

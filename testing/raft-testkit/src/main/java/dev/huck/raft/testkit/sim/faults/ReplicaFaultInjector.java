@@ -40,7 +40,8 @@ final class ReplicaFaultInjector {
         SimReplica replica = random.pick(running);
         Node node = Objects.requireNonNull(replica.node());
         return (node.status().role() == Role.LEADER && random.chance(0.7))
-                ? operator.act(replica.host(), "transfers the leadership of " + replica, host -> node.transferLeadership())
+                ? operator.act(
+                        replica.host(), "transfers the leadership of " + replica, host -> node.transferLeadership())
                 : operator.act(replica.host(), "takes a snapshot of " + replica, host -> node.snapshot());
     }
 

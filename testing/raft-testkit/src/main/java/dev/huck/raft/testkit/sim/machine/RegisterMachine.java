@@ -81,7 +81,9 @@ public final class RegisterMachine implements Machine {
         // Only a table tells a router which commands are reads, which it may send again.
         this.table = tag % 2 == 0
                 ? CommandTable.EMPTY
-                : CommandTable.builder().read("get", Arity.atLeast(1), this::get).build();
+                : CommandTable.builder()
+                        .read("get", Arity.atLeast(1), this::get)
+                        .build();
         this.newest = newest;
         this.history = history;
         this.trouble = trouble;

@@ -203,9 +203,11 @@ public enum SimFaultKind {
     /** A replica is asked for a snapshot, or to transfer its leadership. */
     GROUP_REPLICA(RateUnit.EVERY, 0.6, 500, 3_000, "groups: a replica takes a snapshot, or transfers its leadership"),
     /** A node's directory of groups lags, while its replicas go on. */
-    GROUP_LAG(RateUnit.EVERY, 0.6, 1_000, 5_000, "groups: a node's directory lags for seconds, while its replicas go on"),
+    GROUP_LAG(
+            RateUnit.EVERY, 0.6, 1_000, 5_000, "groups: a node's directory lags for seconds, while its replicas go on"),
     /** A replica's folder is lost, or the file that identifies the replica is damaged. */
-    GROUP_FOLDER(RateUnit.EVERY, 0.5, 1_500, 6_000, "groups: a replica's folder is lost, or its file 'replica' is damaged"),
+    GROUP_FOLDER(
+            RateUnit.EVERY, 0.5, 1_500, 6_000, "groups: a replica's folder is lost, or its file 'replica' is damaged"),
     /** After healing, the logs and state machines of one group stall on all nodes. */
     GROUP_STALL(RateUnit.SHARE, 0.25, 1, 1, "groups: after healing, the logs and state machines of one group stall");
 

@@ -276,7 +276,8 @@ public final class SimulationRunProfile {
     /** Describes the profile for the trace. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder(hasGroups ? "groups; " : lists ? "lists; " : queues ? "queues; " : "numbers; ");
+        StringBuilder text =
+                new StringBuilder(hasGroups ? "groups; " : lists ? "lists; " : queues ? "queues; " : "numbers; ");
         text.append(String.format(
                 Locale.ROOT,
                 "%d voters, %d spare; durability %s; reads at %s%s%s%s%s; frames take %.1f ms, syncs %.1f ms; %d"
