@@ -140,8 +140,9 @@ class GroupClientsTest {
     @ValueSource(ints = {1, 3})
     void protocolAndReplyModeApplyFromTheirPlaceInThePipeline(int node) throws IOException {
         RespTestClient client = connect(node, "g");
-        client.sendRaw("GET k\r\nCLIENT REPLY SKIP\r\nINCR n\r\nCLIENT REPLY OFF\r\nINCR n\r\nCLIENT REPLY ON\r\n"
-                + "INCR n\r\nHSET h f v\r\nHELLO 3\r\nGET k\r\nHGETALL h\r\nQUIT\r\nINCR n\r\n");
+        String commands = "GET k,CLIENT REPLY SKIP,INCR n,CLIENT REPLY OFF,INCR n,CLIENT REPLY ON,"
+                + "INCR n,HSET h f v,HELLO 3,GET k,HGETALL h,QUIT,INCR n,";
+        client.sendRaw(commands.replace(",", "\r\n"));
         String replies = client.readUntilClosed();
         assertTrue(replies.startsWith("$-1\r\n+OK\r\n:3\r\n:1\r\n%"), replies);
         assertTrue(replies.endsWith("_\r\n%1\r\n$1\r\nf\r\n$1\r\nv\r\n+OK\r\n"), replies);
