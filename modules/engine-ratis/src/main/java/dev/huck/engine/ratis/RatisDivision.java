@@ -3,11 +3,13 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -63,6 +66,10 @@ final class RatisDivision {
 
     RatisServer server() {
         return server;
+    }
+
+    Duration electionTimeout() {
+        return Duration.ofMillis(unresponsiveAfterMillis);
     }
 
     /** Adds this node to the default group of a cluster whose members it does not know yet. */
@@ -194,16 +201,42 @@ final class RatisDivision {
     }
 
     /**
+     * Returns the commit indexes of the nodes that are behind this leader. Omits the nodes that may need a snapshot,
+     * because their indexes stand still during its transfer.
+     */
+    Map<RatisMemberId, Long> laggingFollowers() {
+        return queryDivision(RatisDivision::findLagging).orElse(Map.of());
+    }
+
+    private static Map<RatisMemberId, Long> findLagging(Division own) {
+        long first = own.getRaftLog().getStartIndex();
+        long committed = own.getRaftLog().getLastCommittedIndex();
+        Map<RatisMemberId, Long> lagging = new HashMap<>();
+        for (CommitInfoProto each : own.getCommitInfos()) {
+            long index = each.getCommitIndex();
+            if (first >= 0 && index >= first && index < committed) {
+                lagging.put(RatisMemberId.of(each.getServer()), index);
+            }
+        }
+        return lagging;
+    }
+
+    /**
      * Returns another voter that responds and could take over leadership; null if there is none, or this node is not
      * the leader.
      */
     @Nullable
     RaftPeerId successor() {
+        return successor(Set.of());
+    }
+
+    private @Nullable RaftPeerId successor(Set<RatisMemberId> excluded) {
         Map<RatisMemberId, Boolean> answers = followers();
         return members().stream()
                 .filter(member -> member.getStartupRole() == RaftPeerRole.FOLLOWER)
                 .map(RaftPeer::getId)
                 .filter(id -> answers.getOrDefault(RatisMemberId.of(id), false))
+                .filter(id -> !excluded.contains(RatisMemberId.of(id)))
                 .findAny()
                 .orElse(null);
     }
@@ -213,9 +246,14 @@ final class RatisDivision {
      * election.
      */
     void stepDown() throws IOException {
+        stepDown(Set.of());
+    }
+
+    /** Like {@link #stepDown()}, but transfers leadership to none of the given members. */
+    void stepDown(Set<RatisMemberId> excluded) throws IOException {
         server.local()
                 .transferLeadership(new TransferLeadershipRequest(
-                        client, self, group, callIds.incrementAndGet(), successor(), unresponsiveAfterMillis));
+                        client, self, group, callIds.incrementAndGet(), successor(excluded), unresponsiveAfterMillis));
     }
 
     /**

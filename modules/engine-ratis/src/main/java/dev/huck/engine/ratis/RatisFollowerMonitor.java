@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.core.platform.env.EventThread;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ final class RatisFollowerMonitor {
     /** The members that have responded in this term, and whose clients may therefore have blocked commands. */
     private final Set<RatisMemberId> respondedInTerm = new HashSet<>();
 
+    private final StalledFollowerDetector stalls;
+
     private long term;
     private boolean followerWasMissing;
 
@@ -42,6 +45,7 @@ final class RatisFollowerMonitor {
         this.ratis = ratis;
         this.clients = clients;
         this.writeEmptyEntry = writeEmptyEntry;
+        stalls = new StalledFollowerDetector(ratis.electionTimeout());
     }
 
     /** Repeats the check until the thread is closed. */
@@ -79,6 +83,11 @@ final class RatisFollowerMonitor {
                 && members.stream().filter(followers::containsKey).count() < members.size() - 1;
         boolean followerStaysMissing = followerIsMissing && followerWasMissing;
         followerWasMissing = followerIsMissing;
+        if (term != before || !ratis.isLeaderReady()) {
+            stalls.reset();
+        } else if (stepDownIfAnyStalls(members, answering)) {
+            return;
+        }
         // Blocked commands may belong to clients of an unresponsive member, and would pop elements that no client
         // receives. A new term cancels all blocked commands, and the live nodes send theirs again.
         if (term == before
@@ -89,6 +98,23 @@ final class RatisFollowerMonitor {
         } else {
             respondedInTerm.retainAll(answering);
         }
+    }
+
+    /** A new term replaces the leader's appenders, and all that they have recorded about the followers. */
+    private boolean stepDownIfAnyStalls(List<RatisMemberId> members, List<RatisMemberId> answering) throws IOException {
+        Map<RatisMemberId, Long> lagging = new HashMap<>(ratis.laggingFollowers());
+        lagging.keySet().retainAll(members);
+        lagging.keySet().retainAll(answering);
+        Set<RatisMemberId> stalled = stalls.update(lagging, System.nanoTime());
+        if (stalled.isEmpty()) {
+            return false;
+        }
+        List<String> addresses = stalled.stream().map(RatisMemberId::address).toList();
+        LoggerFactory.getLogger("dev.huck.raft")
+                .warn("ending term {}, because these members respond but make no progress: {}", term, addresses);
+        stalls.reset();
+        ratis.stepDown(stalled);
+        return true;
     }
 
     private boolean hasBlockedCommandsOfOtherNodes() {

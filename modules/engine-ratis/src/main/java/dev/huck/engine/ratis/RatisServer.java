@@ -93,6 +93,9 @@ final class RatisServer {
     void start() {
         try {
             server.start();
+            for (RaftGroupId group : server.getGroupIds()) {
+                ListenerTimer.stop(server.getDivision(group));
+            }
         } catch (IOException | RuntimeException e) {
             throw new HuckException.StartFailed(
                     "ERR Ratis can't start, at port " + GrpcConfigKeys.Server.port(properties) + ": " + rootMessage(e),
@@ -128,6 +131,7 @@ final class RatisServer {
         if (!reply.isSuccess()) {
             throw new IOException("Ratis does not take part in the cluster", reply.getException());
         }
+        ListenerTimer.stop(server.getDivision(group.getGroupId()));
     }
 
     /**
