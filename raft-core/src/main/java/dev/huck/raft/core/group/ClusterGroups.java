@@ -9,9 +9,9 @@ import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.core.group.routing.ChannelSubscription;
-import dev.huck.raft.core.group.routing.RoutingSession;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +83,7 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public Client client(String name) {
-        return RoutingSession.select(home().node().client(), name);
+        return LocalClient.select(home().node().client(), name);
     }
 
     @Override

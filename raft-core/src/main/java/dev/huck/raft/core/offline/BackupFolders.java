@@ -83,7 +83,7 @@ final class BackupFolders {
     }
 
     private static DirectoryDamage missing(GroupArchive archive, GroupRecord group) {
-        return new DirectoryDamage("group " + group.name(), 0, 0, GroupRestorer.describeMissing(archive, group));
+        return new DirectoryDamage("group " + group.name(), 0, 0, describeMissing(archive, group));
     }
 
     /** Returns the directory of groups at the end of the default group's archive. That needs no state machine. */
@@ -113,5 +113,16 @@ final class BackupFolders {
         } catch (CommandException refused) {
             return directory;
         }
+    }
+
+    /** Returns why a group's backup is not in the folder, and where it may be. */
+    static String describeMissing(GroupArchive archive, GroupRecord group) {
+        BackupSet set = new BackupSet(archive.home());
+        if (set.exists()) {
+            return set.fileOf(group.name()) + " is missing";
+        }
+        return archive.root()
+                + (Files.exists(archive.path()) ? " ends when the group moved to other nodes" : " has no backup")
+                + ", so copy that folder from one of the nodes " + String.join(", ", group.nodes());
     }
 }

@@ -155,7 +155,7 @@ final class GroupRestorer {
             return null;
         }
         Path single = new BackupSet(from).fileOf(group.name());
-        String problem = describeMissing(archive, group);
+        String problem = BackupFolders.describeMissing(archive, group);
         if (hasArchive) {
             problem = store(kind, replica, (machines, work) -> replay(archive, machines, work));
         }
@@ -171,17 +171,6 @@ final class GroupRestorer {
             return null;
         }
         return problem;
-    }
-
-    /** Returns why a group's backup is not in the folder, and where it may be. */
-    static String describeMissing(GroupArchive archive, GroupRecord group) {
-        BackupSet set = new BackupSet(archive.home());
-        if (set.exists()) {
-            return set.fileOf(group.name()) + " is missing";
-        }
-        return archive.root()
-                + (Files.exists(archive.path()) ? " ends when the group moved to other nodes" : " has no backup")
-                + ", so copy that folder from one of the nodes " + String.join(", ", group.nodes());
     }
 
     /** Produces a backup file that a state machine has read. */

@@ -109,7 +109,7 @@ final class MultiShardCommands {
     }
 
     /** Answers {@code WAIT} or {@code WAITAOF} with the lowest counts of the shards that the client has used. */
-    void await(RoutedCommand request, Command command) {
+    void countAcknowledgements(RoutedCommand request, Command command) {
         List<GroupRoute> used =
                 routes.used().isEmpty() ? List.of(routes.routeOf(CommandSlots.NONE)) : List.copyOf(routes.used());
         routes.merge(
@@ -140,7 +140,7 @@ final class MultiShardCommands {
             // A shard that is down has no session, and later tells the client to open another one.
             routes.gather(
                     request,
-                    routes.parts(routes.all(), Command.of("raft", "session", "open", id.value())),
+                    routes.parts(routes.all(), Command.of("raft", "session", "share", id.value())),
                     all -> request.answer(opened.get(0)));
         });
     }

@@ -7,6 +7,7 @@ import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.GroupResolver;
+import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.util.Objects;
 import java.util.function.Function;
@@ -40,7 +41,7 @@ record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription
         Supplier<Client> clients = home.clientsOfCurrentUser();
         return ReplyMerger.Item.of(connection -> {
             connection.flush();
-            if (opener == null || !connection.takeOver(opener, () -> RoutingSession.select(clients.get(), group))) {
+            if (opener == null || !connection.takeOver(opener, () -> LocalClient.select(clients.get(), group))) {
                 connection.replies().error("ERR this node can't hand the connection over to the command");
                 connection.flush();
                 connection.close();

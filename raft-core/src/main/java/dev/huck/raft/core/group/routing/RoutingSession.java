@@ -1,6 +1,5 @@
 package dev.huck.raft.core.group.routing;
 
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
@@ -14,7 +13,6 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.CommandSession;
-import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -44,15 +42,7 @@ public final class RoutingSession implements CommandSession, ConnectionMemoryVie
         this.locator = locator;
     }
 
-    /** Makes a new in-process client of the default group use the given group, and returns that client. */
-    public static Client select(Client client, String group) {
-        if (client instanceof LocalClient local && local.session() instanceof RoutingSession session) {
-            session.select(group);
-        }
-        return client;
-    }
-
-    /** Selects a group before the first command. */
+    @Override
     public void select(String group) {
         if (!group.equals(Groups.DEFAULT)) {
             home.onGroupSelected(group); // The router starts only with the first command.

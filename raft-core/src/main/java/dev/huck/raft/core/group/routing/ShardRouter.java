@@ -196,7 +196,7 @@ final class ShardRouter {
         Runnable action =
                 switch (spec.name()) {
                     case "info" -> () -> info(request, command);
-                    case "wait", "waitaof" -> () -> multiShard.await(request, command);
+                    case "wait", "waitaof" -> () -> multiShard.countAcknowledgements(request, command);
                     case "save", "bgsave", "raftsnapshot", "config|resetstat" ->
                         () -> multiShard.broadcast(request, command);
                     case "raft|session|open" -> () -> multiShard.openSession(request, command);

@@ -15,8 +15,8 @@ final class ClientSessionCommands {
     static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.container("raft|session", "Makes commands that a client repeats take effect only once.");
         table.add(
-                CommandSpec.of("raft|session|open", Arity.arity(2, 3)).help("Opens a session; returns its id."),
-                ClientSessionCommands::open);
+                CommandSpec.of("raft|session|open", Arity.arity(2)).help("Opens a session; returns its id."),
+                ClientHandler::write);
         table.add(
                 CommandSpec.of("raft|session|do", Arity.atLeast(6))
                         .check(SessionTag::parse)
@@ -47,20 +47,17 @@ final class ClientSessionCommands {
                                 "first",
                                 "first-unanswered",
                                 "last"),
-                ClientSessionCommands::skip);
+                ClientSessionCommands::writeInShard);
+        table.add(
+                CommandSpec.of("raft|session|share", Arity.arity(3))
+                        .check(command -> command.integer(2))
+                        .help("Opens a session of the default group in a shard. Nodes send it by themselves.", "id"),
+                ClientSessionCommands::writeInShard);
     }
 
-    private static void skip(ClientHandler client, Command command) {
+    private static void writeInShard(ClientHandler client, Command command) {
         if (!client.context().group().isShard()) {
-            throw new CommandException("ERR only a shard skips numbers of a session");
-        }
-        client.write(command);
-    }
-
-    /** A node opens a session in all shards under one id, which it passes as a further argument. */
-    private static void open(ClientHandler client, Command command) {
-        if (command.count() == 3 && !client.context().group().isShard()) {
-            throw new CommandException("ERR wrong number of arguments for 'raft|session|open' command");
+            throw new CommandException("ERR only a shard accepts this command");
         }
         client.write(command);
     }

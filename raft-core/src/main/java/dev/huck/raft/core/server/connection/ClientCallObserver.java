@@ -6,7 +6,11 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
+import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the counter of each command of a client, and shows the command to {@code MONITOR}. Connection's thread only. */
@@ -14,15 +18,21 @@ final class ClientCallObserver {
     /** Stands for all commands of a state machine that declares none. Names that clients send are never counted. */
     private static final CommandSpec UNDECLARED = CommandSpec.of("other", Arity.atLeast(0));
 
-    private final SharedConnectionContext context;
+    private final ClientCounters counters;
+    private final CurrentStateMachineHolder current;
+    private final PubSubService pubSub;
+    private final LongSupplier wallClock;
     private final ClientConnection connection;
     /** The result of the last lookup, because commands often come in runs of the same name. */
     private @Nullable CommandSpec lastSpec;
 
     private @Nullable CommandCallCounter lastCounter;
 
-    ClientCallObserver(SharedConnectionContext context, ClientConnection connection) {
-        this.context = context;
+    ClientCallObserver(ClientCounters counters, CurrentStateMachineHolder current, PubSubService pubSub, LongSupplier wallClock, ClientConnection connection) {
+        this.counters = counters;
+        this.current = current;
+        this.pubSub = pubSub;
+        this.wallClock = wallClock;
         this.connection = connection;
     }
 
@@ -35,26 +45,26 @@ final class ClientCallObserver {
             lastSpec = spec;
             lastCounter = spec == null || spec.flags().contains("internal")
                     ? null
-                    : context.counters().calls.of(spec);
+                    : counters.calls.of(spec);
         }
         return lastCounter;
     }
 
     private @Nullable CommandSpec machineSpec(Command command) {
-        CommandTable table = context.machine().commands();
+        CommandTable table = current.machine().commands();
         CommandSpec spec = table.spec(command);
         return spec == null && table.specs().isEmpty() ? UNDECLARED : spec;
     }
 
     /** Shows a command to {@code MONITOR} clients, unless it is unknown, or an admin command, which may have secrets. */
     void monitor(Command command, CommandLookup lookup, int database) {
-        if (context.pubSub().isMonitored() && !lookup.hasFlag("admin") && counterOf(command, lookup) != null) {
-            context.pubSub()
+        if (pubSub.isMonitored() && !lookup.hasFlag("admin") && counterOf(command, lookup) != null) {
+            pubSub
                     .sendToMonitors(MonitorLineFormatter.of(
                             command,
                             database,
                             connection.remote(),
-                            context.wallClock().getAsLong()));
+                            wallClock.getAsLong()));
         }
     }
 }

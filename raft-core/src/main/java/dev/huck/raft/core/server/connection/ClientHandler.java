@@ -144,7 +144,7 @@ public final class ClientHandler
         this.caller = new ConnectionCallerIdentity(
                 connection, replies, runner, context, context.group().name(), principal);
         this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
-        this.calls = new ClientCallObserver(context, connection);
+        this.calls = new ClientCallObserver(context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
         this.isCounted = isCounted;
         this.selectedGroup = context.group().name();
         if (isCounted) {
@@ -885,8 +885,8 @@ public final class ClientHandler
         if (pipeline.isClosed()) {
             return;
         }
-        CommandPosition waiting = other instanceof CommandSession client
-                ? client.handler().replies.blockedCommandAnywhere()
+        CommandPosition waiting = other instanceof CommandSession client && client.handler() instanceof ClientHandler handler
+                ? handler.replies.blockedCommandAnywhere()
                 : null;
         if (waiting == null) {
             reply(sink -> sink.integer(0));

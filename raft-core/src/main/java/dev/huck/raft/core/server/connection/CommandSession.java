@@ -17,5 +17,8 @@ public interface CommandSession extends Session {
     long highestIndexShown();
 
     /** Returns the handler for the commands of the group to which the client has connected. */
-    ClientHandler handler();
+    CommandSession handler();
+
+    /** Selects a group before the first command. A session that can't route stays in its group. */
+    default void select(String group) {}
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
@@ -95,7 +96,7 @@ public final class LocalClient implements InternalClient {
                 .openSession(
                         new InProcessConnection(),
                         connection -> new ClientHandler(connection, context, runner, 0, isCounted, principal));
-        this.commands = session.handler();
+        this.commands = (ClientHandler) session.handler();
         if (principal != null) {
             context.connections().register(commands);
         }
@@ -272,9 +273,12 @@ public final class LocalClient implements InternalClient {
         return runner.isOnEngineThread() || commands.context().group().isOnGroupThread();
     }
 
-    /** Returns the client's session, to prepare it before the first command. */
-    public CommandSession session() {
-        return session;
+    /** Makes a new in-process client of the default group use the given group, and returns that client. */
+    public static Client select(Client client, String group) {
+        if (client instanceof LocalClient local) {
+            local.session.select(group);
+        }
+        return client;
     }
 
     /** Runs a submission, and collects the completions that must run once the lock is released. */

@@ -268,7 +268,9 @@ public final class InternalLogCommands {
     private static void changeSession(
             Command command, SessionTable sessions, SessionLimits bounds, long now, Reply reply) {
         if (isOpen(command)) {
-            reply.integer(sessions.open(command.count() == 3 ? command.integer(2) : now, now, bounds));
+            reply.integer(sessions.open(now, bounds));
+        } else if (command.count() == 3 && command.is(0, "session") && command.is(1, "share")) {
+            reply.integer(sessions.open(command.integer(2), now, bounds));
         } else if (command.count() == 6 && command.is(0, "session") && command.is(1, "skip")) {
             sessions.skip(SessionTag.parse(command), command.integer(5), bounds);
             reply.ok();
@@ -280,7 +282,7 @@ public final class InternalLogCommands {
     }
 
     private static boolean isOpen(Command command) {
-        return (command.count() == 2 || command.count() == 3) && command.is(0, "session") && command.is(1, "open");
+        return command.count() == 2 && command.is(0, "session") && command.is(1, "open");
     }
 
     private static boolean isClose(Command command) {

@@ -84,7 +84,7 @@ final class CommandIntrospectionCommandsTest {
         assertTrue(raft.startsWith("*1 *10 $raft :-2 *0 :0 :0 :0 *1 +@slow *0 *0 *"), raft);
         assertTrue(raft.contains(index), raft);
         assertTrue(
-                raft.contains("*10 $raft|session :-3 *0 :0 :0 :0 *1 +@slow *0 *0 *4 *10 $raft|session|open :3 "), raft);
+                raft.contains("*10 $raft|session :-3 *0 :0 :0 :0 *1 +@slow *0 *0 *6 *10 $raft|session|open :3 "), raft);
     }
 
     @Test
