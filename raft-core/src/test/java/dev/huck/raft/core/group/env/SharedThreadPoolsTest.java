@@ -10,9 +10,12 @@ import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SharedThreadPoolsTest {
@@ -28,7 +31,7 @@ class SharedThreadPoolsTest {
 
                 @Override
                 public long nanoTime() {
-                    return threads.get(0).now();
+                    return threads.isEmpty() ? 0 : threads.get(0).now();
                 }
             },
             Duration.ofNanos(400));
@@ -63,11 +66,16 @@ class SharedThreadPoolsTest {
 
     @Test
     void longTimersOfEventLoopsFireTogetherAndNeverEarly() {
-        pools.acquire("loop", "a").schedule(310, () -> events.add("a"));
-        pools.acquire("loop", "b").schedule(390, () -> events.add("b"));
-        threads.get(0).advanceTime(399);
-        assertEquals(List.of(), events);
-        threads.get(0).advanceTime(1);
-        assertEquals(Set.of("a", "b"), Set.copyOf(events));
+        Map<Long, Long> firedAt = new TreeMap<>();
+        LongStream.range(300, 400).forEach(delay -> pools.acquire("loop", "g" + delay)
+                .schedule(delay, () -> firedAt.put(delay, threads.get(0).now())));
+        long start = threads.get(0).now();
+        for (int i = 0; i < 500; i++) {
+            threads.get(0).advanceTime(1);
+        }
+        assertEquals(100, firedAt.size());
+        firedAt.forEach((delay, at) -> assertTrue(at - start >= delay, delay + " fired at " + at));
+        // The ticks are 100 ns apart, at an offset that differs between nodes.
+        assertTrue(Set.copyOf(firedAt.values()).size() <= 2, firedAt.toString());
     }
 }
