@@ -2,6 +2,8 @@ package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.Lane;
+import dev.huck.raft.core.platform.env.Disk;
+import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,11 @@ public interface GroupEngine {
 
     /** Whether a replica that joins a group can start only after the group's founder has claimed a cluster id. */
     default boolean joinsByClusterId() {
+        return false;
+    }
+
+    /** Whether a founder that starts from this folder would store its options as the group's settings. May block. */
+    default boolean wouldStoreSettings(Disk folder) throws IOException {
         return false;
     }
 

@@ -44,7 +44,7 @@ final class ReplicaFolders {
      *
      * @param expected the replica according to the directory of groups; null if the directory is not known yet
      * @param unclaimedIn see {@link ReplicaSetup#unclaimedIn}
-     * @return null if neither the folder nor {@code expected} tells which replica this is, or the replica has lost its log
+     * @return null if the replica can't start until the directory is known, or has lost its log
      */
     @Nullable
     OpenedReplica open(String name, @Nullable ReplicaIdentity expected, @Nullable GroupRecord unclaimedIn)
@@ -72,6 +72,10 @@ final class ReplicaFolders {
                 // The replica's file does not name it as the founder, so it can't found the group without the backup.
                 identity = identity.asFounder();
                 options = options.toBuilder().restore(backup).build();
+            }
+            if (expected == null && identity.isFounder() && node.engine().wouldStoreSettings(folder.disk())) {
+                // A crash has interrupted the founding. The cluster's settings are known only with the directory.
+                return null;
             }
             ReplicaEnvironment environment = new ReplicaEnvironment(
                     node.environment(),

@@ -19,6 +19,7 @@ import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.offline.BackupRestorer;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
+import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -382,6 +383,13 @@ public final class RaftNode extends AbstractNode {
         @Override
         public void markInUse() {
             loop.markGroupsInUse();
+        }
+
+        @Override
+        public boolean wouldStoreSettings(Disk folder) throws IOException {
+            NodeFile.NodeRecordCopies copies = NodeFile.readCopies(folder);
+            NodeRecord stored = copies == null ? null : copies.newest();
+            return stored == null || !stored.founded();
         }
 
         @Override
