@@ -311,6 +311,7 @@ public final class SelfRegistration {
                 startAnnouncing();
             } else {
                 announceToMissingNodes();
+                locateSilentMembers();
             }
             thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
         }
@@ -335,6 +336,20 @@ public final class SelfRegistration {
                             target, 0, new JoinRequest(self.withVotingStatus(Member.VotingStatus.VOTER), false, false));
                 }
             });
+        }
+    }
+
+    /**
+     * Lets the leader of a group also send to the addresses that the default group has for silent members. A replica
+     * that has moved before it received a configuration knows no member to which it could announce itself.
+     */
+    private void locateSilentMembers() {
+        RaftStatusView seen = view.get();
+        for (Member member : seen.configuration().members()) {
+            String moved = seen.silent().contains(member.storeId()) ? environment.addressOf(member.nodeId()) : null;
+            if (moved != null && !moved.equals(member.address())) {
+                peers.recordAddress(member.at(moved, member.versions()));
+            }
         }
     }
 
