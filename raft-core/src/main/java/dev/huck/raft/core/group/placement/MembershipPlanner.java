@@ -94,6 +94,9 @@ final class MembershipPlanner {
         if (replica.state() == ReplicaRecord.State.LEAVING) {
             if (member == null) {
                 steps.add(new ChangeDirectory(DirectoryCommands.removed(group, replica)));
+            } else if (member.storeId() == status.storeId() && group.nodes().contains(replica.node())) {
+                // The node is wanted again, and the other voters may have no quorum without this replica.
+                steps.add(new ChangeDirectory(DirectoryCommands.reinstate(group, replica)));
             } else if (member.storeId() == status.storeId() || hasDrainedClients.test(replica)) {
                 remove(member);
             }

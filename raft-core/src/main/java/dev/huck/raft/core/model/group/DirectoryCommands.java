@@ -72,9 +72,17 @@ public final class DirectoryCommands {
         return about("retire", group, replica.number(), group.placement().version());
     }
 
-    /** Records that a leaving replica is no member of its group, so that its node may delete it. */
+    /** Keeps a leaving replica, unless the group's nodes have changed since the given record. */
+    public static Command reinstate(GroupRecord group, ReplicaRecord replica) {
+        return about("reinstate", group, replica.number(), group.placement().version());
+    }
+
+    /**
+     * Records that a leaving replica is no member of its group, so that its node may delete it. Has no effect if the
+     * group's nodes have changed since the given record, because the replica may have been reinstated meanwhile.
+     */
     public static Command removed(GroupRecord group, ReplicaRecord replica) {
-        return about("removed", group, replica.number());
+        return about("removed", group, replica.number(), group.placement().version());
     }
 
     public static Command leader(GroupRecord group, String node, long term) {

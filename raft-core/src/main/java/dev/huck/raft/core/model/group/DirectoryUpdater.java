@@ -204,14 +204,21 @@ public final class DirectoryUpdater {
                 command.integer(ARGUMENT + 1) == group.placement().version()
                         ? group.with(replica.with(ReplicaRecord.State.LEAVING))
                         : group;
+            case "reinstate" ->
+                isStillLeaving(group, replica, command) ? group.with(replica.with(ReplicaRecord.State.CLAIMED)) : group;
             case "removed" ->
-                state == ReplicaRecord.State.LEAVING
+                isStillLeaving(group, replica, command)
                         ? group.withReplicas(group.replicas().stream()
                                 .filter(other -> other.number() != replica.number())
                                 .toList())
                         : group;
             default -> throw new CommandException("ERR the log has a change of groups unknown to this version of Huck");
         };
+    }
+
+    private static boolean isStillLeaving(GroupRecord group, ReplicaRecord replica, Command command) {
+        return replica.state() == ReplicaRecord.State.LEAVING
+                && command.integer(ARGUMENT + 1) == group.placement().version();
     }
 
     /** Forgets the other replicas at once, so that none of them can report a forced configuration too. */

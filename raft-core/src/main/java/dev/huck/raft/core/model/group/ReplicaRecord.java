@@ -19,7 +19,7 @@ public record ReplicaRecord(long number, String node, State state, long storeId)
         VOTER,
         /** The node does not have the folder that it has claimed. */
         LOST,
-        /** The group's leader should remove the replica. No other state follows. */
+        /** The group's leader should remove the replica. Only a replica that leads can be reinstated. */
         LEAVING
     }
 

@@ -106,6 +106,22 @@ class MembershipPlannerTest {
     }
 
     @Test
+    void leavingLeaderStaysIfItsNodeIsWantedAgain() {
+        create("1", "2");
+        directory.apply(DirectoryCommands.place(directory.group("g"), 9, List.of("2")));
+        expectChange("2", "retire");
+        Command delayed = DirectoryCommands.removed(directory.group("g"), directory.replica("g", "1"));
+        directory.apply(DirectoryCommands.place(directory.group("g"), 9, List.of("1", "2")));
+        expectChange("1", "reinstate");
+        expectChange("1", "joined");
+        assertTrue(directory.group("g").isSettled());
+        directory.apply(DirectoryCommands.place(directory.group("g"), 9, List.of("2")));
+        expectChange("2", "retire");
+        directory.apply(delayed);
+        assertEquals(2, directory.group("g").replicas().size());
+    }
+
+    @Test
     void lostReplicaIsRemovedBeforeItsNodeGetsANewOne() {
         create("1", "2", "3");
         ReplicaRecord lost = directory.replica("g", "3");

@@ -13,6 +13,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a few clusters with several groups; {@code bin/huck-sim --groups} runs many more. */
 @Tag("long")
@@ -39,6 +41,27 @@ class GroupSimulationTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             assertNull(OUTCOMES.get(seed - 1).violation(), "bin/huck-sim --groups --trace --seed " + seed);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                // a founder that crashed while founding gave its own durability to the group
+                546322602749000029L,
+                546322602749000159L,
+                546322602749000244L,
+                546322602749000334L,
+                546322602749000366L,
+                546322602749000457L,
+                // a joining replica moved before it had received a configuration
+                546322602749000074L,
+                546322602749000247L,
+                546322602749000448L,
+                // the node of a leaving replica was wanted again, and the only other voter was lost
+                546322602749000161L
+            })
+    void runThatOnceFoundABugPasses(long seed) {
+        assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);
     }
 
     @Test
