@@ -128,8 +128,9 @@ final class GroupMetricsCatalog {
             }
         }
         return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> merge(
-                        reads.stream().flatMap(read -> read.getNow(List.of()).stream()).toList()));
+                .thenApply(all -> merge(reads.stream()
+                        .flatMap(read -> read.getNow(List.of()).stream())
+                        .toList()));
     }
 
     /** A state machine's own label {@code group} is renamed as Prometheus would rename it. */

@@ -28,7 +28,12 @@ final class ClientCallObserver {
 
     private @Nullable CommandCallCounter lastCounter;
 
-    ClientCallObserver(ClientCounters counters, CurrentStateMachineHolder current, PubSubService pubSub, LongSupplier wallClock, ClientConnection connection) {
+    ClientCallObserver(
+            ClientCounters counters,
+            CurrentStateMachineHolder current,
+            PubSubService pubSub,
+            LongSupplier wallClock,
+            ClientConnection connection) {
         this.counters = counters;
         this.current = current;
         this.pubSub = pubSub;
@@ -43,9 +48,7 @@ final class ClientCallObserver {
         CommandSpec spec = lookup.isFound() ? lookup.spec() : machineSpec(command);
         if (spec != lastSpec) {
             lastSpec = spec;
-            lastCounter = spec == null || spec.flags().contains("internal")
-                    ? null
-                    : counters.calls.of(spec);
+            lastCounter = spec == null || spec.flags().contains("internal") ? null : counters.calls.of(spec);
         }
         return lastCounter;
     }
@@ -59,12 +62,8 @@ final class ClientCallObserver {
     /** Shows a command to {@code MONITOR} clients, unless it is unknown, or an admin command, which may have secrets. */
     void monitor(Command command, CommandLookup lookup, int database) {
         if (pubSub.isMonitored() && !lookup.hasFlag("admin") && counterOf(command, lookup) != null) {
-            pubSub
-                    .sendToMonitors(MonitorLineFormatter.of(
-                            command,
-                            database,
-                            connection.remote(),
-                            wallClock.getAsLong()));
+            pubSub.sendToMonitors(
+                    MonitorLineFormatter.of(command, database, connection.remote(), wallClock.getAsLong()));
         }
     }
 }

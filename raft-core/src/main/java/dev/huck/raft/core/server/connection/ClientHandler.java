@@ -144,7 +144,8 @@ public final class ClientHandler
         this.caller = new ConnectionCallerIdentity(
                 connection, replies, runner, context, context.group().name(), principal);
         this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
-        this.calls = new ClientCallObserver(context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
+        this.calls = new ClientCallObserver(
+                context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
         this.isCounted = isCounted;
         this.selectedGroup = context.group().name();
         if (isCounted) {
@@ -885,9 +886,10 @@ public final class ClientHandler
         if (pipeline.isClosed()) {
             return;
         }
-        CommandPosition waiting = other instanceof CommandSession client && client.handler() instanceof ClientHandler handler
-                ? handler.replies.blockedCommandAnywhere()
-                : null;
+        CommandPosition waiting =
+                other instanceof CommandSession client && client.handler() instanceof ClientHandler handler
+                        ? handler.replies.blockedCommandAnywhere()
+                        : null;
         if (waiting == null) {
             reply(sink -> sink.integer(0));
         } else {
