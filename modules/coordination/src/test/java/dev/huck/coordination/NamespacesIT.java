@@ -196,8 +196,8 @@ class NamespacesIT {
             follow.send("follow", "/k", "AFTER", 0, "ONCE");
             ClusterProcesses.await(
                     "the waiters",
-                    () -> ask(holder, "lock get /l").contains("second")
-                                    && ask(holder, "barrier get /b").contains("party")
+                    () -> (ask(holder, "lock get /l").contains("second")
+                                    && ask(holder, "barrier get /b").contains("party"))
                             ? true
                             : null);
 
