@@ -109,6 +109,7 @@ class OptionsIT {
         while (INNERMOST_BRACKETS.matcher(words).find()) {
             words = INNERMOST_BRACKETS.matcher(words).replaceAll("");
         }
-        return List.of(words.strip().split("\\s+"));
+        // An argument that may be repeated is still required only once.
+        return List.of(words.replace("...", "").strip().split("\\s+"));
     }
 }
