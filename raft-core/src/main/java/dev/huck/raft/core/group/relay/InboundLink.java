@@ -117,7 +117,7 @@ final class InboundLink {
                 }
                 return null;
             }
-            default -> throw new IllegalArgumentException(type + " is no message of a client's node");
+            default -> throw new IllegalArgumentException("unexpected message from a client's node: " + type);
         }
         return client;
     }

@@ -80,7 +80,7 @@ final class RelayMessageReader {
                 number());
     }
 
-    /** Returns a copy, so that a command that waits does not keep the commands of other clients in memory. */
+    /** Returns a copy, so that a queued command does not retain the frame that it shares with others. */
     Command command() {
         return Command.decode(ByteBuffer.wrap(bytes()));
     }

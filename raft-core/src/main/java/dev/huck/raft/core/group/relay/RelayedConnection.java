@@ -136,7 +136,7 @@ final class RelayedConnection implements GroupConnection {
                         boolean wasBlocked = in.flag();
                         yield connection -> connection.unblocked(wasBlocked);
                     }
-                    default -> throw new IllegalArgumentException(type + " is no message of a replica");
+                    default -> throw new IllegalArgumentException("unexpected message from a replica: " + type);
                 };
         if (receiver != null) {
             action.accept(receiver);

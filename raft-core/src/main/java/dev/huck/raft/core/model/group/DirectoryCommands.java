@@ -78,7 +78,7 @@ public final class DirectoryCommands {
     }
 
     /**
-     * Records that a leaving replica is no member of its group, so that its node may delete it. Has no effect if the
+     * Records that a leaving replica has left its group, so that its node may delete it. Has no effect if the
      * group's nodes have changed since the given record, because the replica may have been reinstated meanwhile.
      */
     public static Command removed(GroupRecord group, ReplicaRecord replica) {
