@@ -45,6 +45,9 @@ final class GroupBackups implements Backups {
     private volatile @Nullable String archiveFailure;
     private volatile @Nullable String backupFailure;
     private volatile boolean isStopped;
+    /** The group's cluster id; 0 until it is known. A stopped engine may report none while entries are still queued. */
+    private long cluster;
+
     private int retryPeriods = 1;
     private int periodsSinceAttempt;
 
@@ -104,6 +107,9 @@ final class GroupBackups implements Backups {
         try {
             NodeStatus status = admin.status();
             if (status.clusterId() != 0) {
+                cluster = status.clusterId();
+            }
+            if (cluster != 0) {
                 archive(homeCluster, status);
             }
             archiveFailure = null;
@@ -113,7 +119,6 @@ final class GroupBackups implements Backups {
     }
 
     private void archive(long homeCluster, NodeStatus status) throws IOException {
-        long cluster = status.clusterId();
         GroupArchive group = replica == null
                 ? null
                 : new GroupArchive(
