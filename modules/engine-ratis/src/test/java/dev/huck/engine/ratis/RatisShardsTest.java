@@ -69,7 +69,11 @@ class RatisShardsTest {
         RatisNode killed = Objects.requireNonNull(nodes.remove(awaitLeader(0)));
         killed.asReplica().kill();
         killed.close();
-        List<String> leaders = List.of(awaitLeader(0), awaitLeader(1), awaitLeader(2));
+        // Leadership is transferred until both remaining nodes lead a shard.
+        List<String> leaders = Await.value("evenly spread leaders", () -> {
+            List<String> current = List.of(awaitLeader(0), awaitLeader(1), awaitLeader(2));
+            return current.containsAll(nodes.keySet()) ? current : null;
+        });
         for (String id : nodes.keySet()) {
             assertClusterPortKnowsLeaders(id, leaders);
         }
@@ -146,12 +150,14 @@ class RatisShardsTest {
                 lines.lines().filter(line -> line.contains("master")).count(),
                 lines);
         assertTrue(lines.matches("(?s).*:" + clusterPort(id) + "@\\d+ myself,master .*"), lines);
+        assertEquals(client.call("CLUSTER", "MYID"), client.call("CLUSTER", "MYSHARDID"));
         for (int shard = 0; shard < KEYS.size(); shard++) {
             String key = "{" + KEYS.get(shard) + "}direct";
             Object expected = leaders.get(shard).equals(id)
                     ? "OK"
                     : new ErrorReply("MOVED " + slots.get(shard) + " 127.0.0.1:" + ports.get(shard));
-            assertEquals(expected, client.call("SET", key, id));
+            // A node serves the key itself while its replica and the directory name different leaders.
+            Await.until(expected + " from " + id, () -> expected.equals(client.call("SET", key, id)));
         }
     }
 

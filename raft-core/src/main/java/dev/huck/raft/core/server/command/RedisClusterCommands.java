@@ -70,11 +70,13 @@ final class RedisClusterCommands {
                 "myid",
                 "Returns this node's id.",
                 view -> reply -> reply.text(view.self().id()));
-        add(
+        addTopology(
                 table,
                 "myshardid",
-                "Returns the id of the only shard, which is the cluster's id.",
-                view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)));
+                "Returns the cluster's id; with shards, this node's id, because each node appears as a master.",
+                false,
+                view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)),
+                ShardTopology::myShardId);
         addTopology(
                 table,
                 "nodes",

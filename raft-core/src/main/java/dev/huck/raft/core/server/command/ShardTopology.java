@@ -34,9 +34,11 @@ final class ShardTopology {
     private record Master(TopologyNode node, int port, List<int[]> ranges, int epoch) {}
 
     private final List<Master> masters = new ArrayList<>();
+    private final String selfId;
     private int assignedSlots;
 
     ShardTopology(TopologyView view, GroupDirectory directory) {
+        selfId = view.self().id();
         int shards = directory.shards().count();
         List<MemberInfo> members = view.status.members();
         for (int i = 0; i < members.size(); i++) {
@@ -91,6 +93,10 @@ final class ShardTopology {
                 + "\r\ncluster_current_epoch:" + masters.size()
                 + "\r\ncluster_my_epoch:" + epoch
                 + "\r\n");
+    }
+
+    void myShardId(Reply reply) {
+        reply.text(selfId);
     }
 
     void nodes(Reply reply) {
