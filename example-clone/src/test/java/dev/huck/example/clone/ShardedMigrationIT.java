@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests {@code import}, {@code follow} and {@code export} with a node that has four shards, and real Redis servers.
+ * Tests {@code import}, {@code follow} and {@code export} with three nodes that have four shards, and real Redis servers.
  * {@code -Dhuck.follow.keys=1000000 -Dhuck.patience.seconds=600} runs the full size.
  */
 @Tag("long")
@@ -55,6 +55,7 @@ class ShardedMigrationIT {
         RequiredPrograms.require("redis-server");
         cluster = new ClusterProcesses(folder, "--shards", "4", "--leader-patience", "15s");
         node = cluster.add();
+        cluster.grow(3);
         await(
                 "the shards",
                 () -> node.info("cluster").containsKey("shards") && node.ask("DBSIZE") instanceof Long ? node : null);
