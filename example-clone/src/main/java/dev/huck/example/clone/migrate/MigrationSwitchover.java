@@ -69,7 +69,7 @@ final class MigrationSwitchover {
         } else {
             resume();
         }
-        printer.print("Point the application to the cluster now. " + source
+        printer.print("Point the application to the cluster now: " + source
                 + " refuses writes until it restarts or receives " + undo());
     }
 

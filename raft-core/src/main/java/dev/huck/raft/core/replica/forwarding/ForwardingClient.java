@@ -42,6 +42,8 @@ import java.util.function.UnaryOperator;
 public final class ForwardingClient {
     private static final String READ_LOST =
             "CLUSTERDOWN the connection to the leader was lost before it replied; nothing was changed, try again";
+    private static final String WRITE_UNRESOLVED =
+            "CLUSTERDOWN the leader has not confirmed an earlier write of this connection; nothing was read, try again";
     private static final String NOT_ACCEPTED =
             "BUSY the leader did not accept the forwarded command; nothing was done, try again";
 
@@ -128,9 +130,23 @@ public final class ForwardingClient {
          * the answered command.
          */
         long answered = -1;
+
+        long sentWrites;
+        /** The number of writes whose outcome the client learns from the leader's reply, and not from the log. */
+        long settledWrites;
     }
 
-    private record PendingCommand(ClientRequest request, long deadline) {}
+    private static final class PendingCommand {
+        final ClientRequest request;
+        final long deadline;
+        /** The value of {@link ConnectionState#sentWrites} before the command was sent. */
+        long writesBefore;
+
+        PendingCommand(ClientRequest request, long deadline) {
+            this.request = request;
+            this.deadline = deadline;
+        }
+    }
 
     /** Receives the leader's reply to a forwarded command; an empty reply means that the command is blocked. */
     public interface ReplyHandler {
@@ -194,7 +210,7 @@ public final class ForwardingClient {
         sendExpectedAnswers();
         if (!unsent.stream().allMatch(each -> each.request.isInOrder())) {
             Set<ClientRequest> rest = new HashSet<>(
-                    inOrder.apply(unsent.stream().map(PendingCommand::request).toList()));
+                    inOrder.apply(unsent.stream().map(each -> each.request).toList()));
             unsent.removeIf(each -> !rest.contains(each.request));
         }
         if (unsent.isEmpty()) {
@@ -211,7 +227,7 @@ public final class ForwardingClient {
     }
 
     private List<ClientRequest> takeUnsent() {
-        List<ClientRequest> all = unsent.stream().map(PendingCommand::request).toList();
+        List<ClientRequest> all = unsent.stream().map(each -> each.request).toList();
         all.forEach(ClientRequest::takeOutgoing);
         unsent.clear();
         return all;
@@ -301,7 +317,10 @@ public final class ForwardingClient {
                 bytes += request.cost();
                 sentBytes += request.cost();
                 sent.put(sequence, next);
-                senders.computeIfAbsent(request.connection(), none -> new ConnectionState()).inflight++;
+                ConnectionState sender = senders.computeIfAbsent(request.connection(), none -> new ConnectionState());
+                sender.inflight++;
+                next.writesBefore = sender.sentWrites;
+                sender.sentWrites += request.isWrite() ? 1 : 0;
                 order.addLast(sequence);
                 sequence++;
             }
@@ -329,27 +348,38 @@ public final class ForwardingClient {
                 onBlocked(answer.sequence(), answer.index());
                 continue;
             }
-            if (Arrays.equals(answer.reply(), LEADER_CHANGED_REPLY) && sent.containsKey(answer.sequence())) {
-                refused.add(answer.sequence());
-                startDraining();
-                continue;
-            }
-            boolean waited = blocked.remove(answer.sequence());
-            PendingCommand command = sent.remove(answer.sequence());
+            PendingCommand command = sent.get(answer.sequence());
             if (command != null) {
-                sentBytes -= waited ? 0 : command.request.cost();
-                abandoned.remove(command.request);
-                ended(command.request.connection(), answer.sequence());
-                if (command.request.origin() != null && ReplyCodec.isError(answer.reply(), "UNKNOWN")) {
-                    // The log may reveal the outcome that a stopping leader does not know.
-                    resolveFromLog(List.of(command.request));
-                } else {
-                    relay.answered(command.request, answer.index(), answer.reply());
-                }
+                onReply(command, answer);
             }
         }
         while (!order.isEmpty() && !sent.containsKey(order.getFirst())) {
             order.removeFirst();
+        }
+    }
+
+    private void onReply(PendingCommand command, ForwardedReply answer) {
+        ClientRequest request = command.request;
+        ConnectionState sender = Objects.requireNonNull(senders.get(request.connection()));
+        if (Arrays.equals(answer.reply(), LEADER_CHANGED_REPLY)) {
+            sender.settledWrites += refused.add(answer.sequence()) && request.isWrite() ? 1 : 0;
+            startDraining();
+            return;
+        }
+        sent.remove(answer.sequence());
+        sentBytes -= blocked.remove(answer.sequence()) ? 0 : request.cost();
+        abandoned.remove(request);
+        ended(request.connection(), answer.sequence());
+        if (request.origin() != null && ReplyCodec.isError(answer.reply(), "UNKNOWN")) {
+            // The log may reveal the outcome that a stopping or stalled leader does not know.
+            resolveFromLog(List.of(request));
+        } else if (!request.isWrite() && sender.settledWrites < command.writesBefore) {
+            // The leader may have run the read without an earlier write, which this node may yet acknowledge from the
+            // log.
+            fail.accept(List.of(request), WRITE_UNRESOLVED);
+        } else {
+            sender.settledWrites += request.isWrite() ? 1 : 0;
+            relay.answered(request, answer.index(), answer.reply());
         }
     }
 

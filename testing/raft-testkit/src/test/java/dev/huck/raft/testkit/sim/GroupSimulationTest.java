@@ -58,7 +58,10 @@ class GroupSimulationTest {
                 546322602749000247L,
                 546322602749000448L,
                 // the node of a leaving replica was wanted again, and the only other voter was lost
-                546322602749000161L
+                546322602749000161L,
+                // a forwarded read missed an earlier write, which had timed out at the leader and was acknowledged from
+                // the log
+                373526918978000024L
             })
     void runThatOnceFoundABugPasses(long seed) {
         assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);
