@@ -29,7 +29,10 @@ final class ShardCosts {
     private static final double ROUTER_WARM_UP_SECONDS = 7;
     private static final int ADDED_MEMBERS = 3;
     private static final int IDLE_ROUNDS = 7;
-    private static final double IDLE_ROUND_SECONDS = 0.5;
+    private static final double IDLE_ROUND_SECONDS = 1;
+    /** The JIT compiler stays busy for some time after nodes have joined. */
+    private static final double SETTLE_SECONDS = 20;
+
     private static final int REPLY_BYTES = "+OK\r\n".length();
 
     private ShardCosts() {}
@@ -124,7 +127,7 @@ final class ShardCosts {
             cluster.add();
         }
         Await.retrying("cluster of all nodes", () -> cluster.hasLeaderAndAllVoters() ? cluster : null);
-        BenchmarkScenarioContext.sleep(context.seconds(1));
+        BenchmarkScenarioContext.sleep(context.seconds(SETTLE_SECONDS));
         Cost after = measureIdle(context, cluster.leader());
         double microsBefore = before.micros().get(0);
         double microsAfter = after.micros().get(0);

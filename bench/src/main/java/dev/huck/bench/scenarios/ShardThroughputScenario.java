@@ -19,7 +19,7 @@ final class ShardThroughputScenario implements BenchmarkScenario {
     private static final int SHARDS = 3;
     private static final int ROUNDS = 5;
     private static final double ROUND_SECONDS = 1;
-    private static final double WARM_UP_SECONDS = 12;
+    private static final double WARM_UP_SECONDS = 30;
 
     @Override
     public String name() {
