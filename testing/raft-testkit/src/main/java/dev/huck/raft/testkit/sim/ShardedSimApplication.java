@@ -48,6 +48,11 @@ final class ShardedSimApplication extends UserStateMachineSimApplication {
     }
 
     @Override
+    public boolean mayDropGroups() {
+        return false;
+    }
+
+    @Override
     public Machine replicaMachine(SimReplica replica, Supplier<? extends Machine> ofItsKind) {
         DeterminismCheck agreement =
                 agreements.computeIfAbsent(replica.group(), group -> new DeterminismCheck(world::violated));

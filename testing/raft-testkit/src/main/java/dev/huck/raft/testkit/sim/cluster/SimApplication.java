@@ -35,6 +35,11 @@ public interface SimApplication {
         return null;
     }
 
+    /** Whether the operator can drop a group that has lost its quorum. Otherwise no fault may cause such a loss. */
+    default boolean mayDropGroups() {
+        return true;
+    }
+
     /** Returns the store of a process whose state machine keeps its own state on disk; otherwise null. */
     default @Nullable CrashableStore store(SimProcess process, Machine machine) {
         return null;

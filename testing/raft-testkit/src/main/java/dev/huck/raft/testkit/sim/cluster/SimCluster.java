@@ -165,7 +165,7 @@ public final class SimCluster {
         application = what;
     }
 
-    SimApplication application() {
+    public SimApplication application() {
         return Objects.requireNonNull(application);
     }
 

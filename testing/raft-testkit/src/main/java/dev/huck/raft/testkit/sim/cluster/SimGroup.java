@@ -178,7 +178,8 @@ public final class SimGroup {
     /** Records that a fault has removed a folder. */
     void lost(SimHost folder, long storeId) {
         lostStores.add(storeId);
-        hasLostFounder |= folder.equals(founderFolder) && committed.members().size() < 2;
+        hasLostFounder |= folder.equals(founderFolder)
+                && committed.members().stream().allMatch(member -> member.storeId() == founderStore);
         invariants.wiped(folder);
     }
 

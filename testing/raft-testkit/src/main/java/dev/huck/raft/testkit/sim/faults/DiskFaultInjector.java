@@ -84,7 +84,8 @@ final class DiskFaultInjector {
             }
         } else if (host.disk().durableNames("").contains("node")) {
             rotNodeFile(host, host.rottenCopy(random), random);
-            if (all) {
+            // A node without its node file is wiped at its next start, when a group may depend on that node.
+            if (all && cluster.application().mayDropGroups()) {
                 rotNodeFile(host, 1 - host.rottenCopy(random), random);
             }
             host.rot();
