@@ -1,6 +1,7 @@
 package dev.huck.raft.api.internal;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A memory limit that all of a node's clients share. Thread-safe. */
 public class SharedBudget {
@@ -10,11 +11,32 @@ public class SharedBudget {
      */
     public static final int UNCOUNTED = 4 << 10;
 
+    private static final long CLOSED = Long.MIN_VALUE;
+
     private final long limit;
-    private final AtomicLong held = new AtomicLong();
+    private final AtomicLong held;
+    /** The part of {@link #held} that was counted through this view; null if this budget is not a view. */
+    private final @Nullable AtomicLong heldByView;
 
     public SharedBudget(long limit) {
         this.limit = limit;
+        this.held = new AtomicLong();
+        this.heldByView = null;
+    }
+
+    /** Creates a view of a budget, for clients whose memory {@link #closeView} releases all at once. */
+    protected SharedBudget(SharedBudget whole) {
+        this.limit = whole.limit;
+        this.held = whole.held;
+        this.heldByView = new AtomicLong();
+    }
+
+    /** Releases the memory that is counted through this view, and ignores later changes. Does nothing unless this is a view. */
+    public final void closeView() {
+        long left = heldByView == null ? CLOSED : heldByView.getAndSet(CLOSED);
+        if (left != CLOSED) {
+            held.addAndGet(-left);
+        }
     }
 
     /** @return the limit in bytes */
@@ -54,6 +76,12 @@ public class SharedBudget {
      */
     protected final boolean account(long before, long now, long most) {
         long counted = Math.max(0, now - UNCOUNTED) - Math.max(0, before - UNCOUNTED);
-        return counted == 0 || held.addAndGet(counted) <= most || counted < 0;
+        return counted == 0 || !addToView(counted) || held.addAndGet(counted) <= most || counted < 0;
+    }
+
+    /** Returns false if this view is closed. */
+    private boolean addToView(long bytes) {
+        return heldByView == null
+                || heldByView.accumulateAndGet(bytes, (sum, more) -> sum == CLOSED ? CLOSED : sum + more) != CLOSED;
     }
 }

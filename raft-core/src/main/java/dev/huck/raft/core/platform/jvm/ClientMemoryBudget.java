@@ -14,6 +14,15 @@ public final class ClientMemoryBudget extends SharedBudget {
         super(limit);
     }
 
+    private ClientMemoryBudget(ClientMemoryBudget whole) {
+        super(whole);
+    }
+
+    /** Returns a view for a replica, which may stop while it has unanswered commands. */
+    ClientMemoryBudget newView() {
+        return new ClientMemoryBudget(this);
+    }
+
     /** @return bytes that one connection may hold; it takes several connections to use up the budget */
     public long connectionLimit() {
         return Math.min(MAX_CONNECTION_BYTES, limit() / 4);

@@ -55,7 +55,7 @@ public record ProcessResources(
                 replicaOptions,
                 replicaTransport,
                 replicaFiles,
-                budget,
+                budget.newView(),
                 metrics.forReplica(),
                 new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
                 heap);
@@ -87,6 +87,7 @@ public record ProcessResources(
 
     /** Ends the remaining threads and unlocks the directory for the next node. Call after {@link #stop}. */
     public void close() {
+        budget.closeView();
         environment.close();
     }
 }

@@ -61,7 +61,10 @@ class GroupSimulationTest {
                 546322602749000161L,
                 // a forwarded read missed an earlier write, which had timed out at the leader and was acknowledged from
                 // the log
-                373526918978000024L
+                373526918978000024L,
+                // the unanswered commands of a stopped replica kept their part of the node's memory budget
+                592225664269002767L,
+                592225664269004027L
             })
     void runThatOnceFoundABugPasses(long seed) {
         assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);

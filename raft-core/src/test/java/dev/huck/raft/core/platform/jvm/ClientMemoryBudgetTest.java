@@ -1,0 +1,34 @@
+package dev.huck.raft.core.platform.jvm;
+
+import static dev.huck.raft.api.internal.SharedBudget.UNCOUNTED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class ClientMemoryBudgetTest {
+    private final ClientMemoryBudget node = new ClientMemoryBudget(1_000);
+    private final ClientMemoryBudget replica = node.newView();
+
+    @Test
+    void viewSharesTheLimit() {
+        assertTrue(node.account(0, UNCOUNTED + 600));
+        assertFalse(replica.account(0, UNCOUNTED + 600));
+        assertEquals(1_200, node.held());
+    }
+
+    @Test
+    void closedViewHasReleasedItsMemoryExactlyOnce() {
+        node.account(0, UNCOUNTED + 100);
+        replica.account(0, UNCOUNTED + 600);
+
+        replica.closeView();
+        assertEquals(100, node.held());
+
+        replica.account(UNCOUNTED + 600, 0);
+        replica.closeView();
+        node.closeView();
+        assertEquals(100, node.held());
+    }
+}
