@@ -257,6 +257,11 @@ public final class RaftNode extends AbstractNode {
         return loop.isBroken();
     }
 
+    /** Whether the event loop has stopped, although the node may still wait for its disk or its state machine. */
+    public boolean isEventLoopStopped() {
+        return loop.isStopped();
+    }
+
     /**
      * Returns a view of the memory that the node holds outside the consensus core, for tests that run the node on one
      * thread.

@@ -149,7 +149,7 @@ public final class RaftEventLoop {
         return status.loss() != DataLossCause.NONE || status.repairing();
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 

@@ -26,6 +26,7 @@ import dev.huck.raft.testkit.check.SyncIntervalCheck;
 import dev.huck.raft.testkit.check.VoterCatchUpCheck;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimLog;
+import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -299,7 +300,8 @@ public final class InvariantChecker implements SimLog.LogObserver {
         before.busyUntil = world.now();
         // A node that has stopped, or is stopping after a disk failure, is not checked: its core may still say that it
         // leads.
-        if (process.gateway() != null && !process.hasDiskFailed()) {
+        SimNodeHandle node = process.node();
+        if (process.gateway() != null && !process.hasDiskFailed() && (node == null || !node.isStopped())) {
             before.contact.observe(core, process.host().monotonic(world.eventStartNanos()));
             before.contactSinceSend.observe(core, process.host().monotonic(world.eventStartNanos()));
         }

@@ -64,6 +64,11 @@ public final class RaftNodeFactory implements SimNodeFactory {
         }
 
         @Override
+        public boolean isStopped() {
+            return node.isEventLoopStopped();
+        }
+
+        @Override
         public NodeMemoryView memory() {
             return memory;
         }

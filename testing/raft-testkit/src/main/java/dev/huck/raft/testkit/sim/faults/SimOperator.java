@@ -380,7 +380,10 @@ public final class SimOperator {
         host.learner(cluster.areFaultsActive() && random.chance(0.25));
         joining[host.number()] = world.now();
         cluster.crash(host, true);
-        if (since == 0) {
+        // A node may have joined and been removed again between two checks.
+        boolean hasJoined =
+                !cluster.areFaultsActive() && !host.configuration().members().isEmpty();
+        if (since == 0 || hasJoined) {
             world.trace(
                     host.number(),
                     "gets empty disks and is told to "

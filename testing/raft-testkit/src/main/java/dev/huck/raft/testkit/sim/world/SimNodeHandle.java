@@ -21,6 +21,9 @@ public interface SimNodeHandle {
     /** Whether the core threw an exception in the middle of a step. */
     boolean isBroken();
 
+    /** Whether the core gets no more events, and so keeps its last role. */
+    boolean isStopped();
+
     /** The memory use of the node outside its core. */
     NodeMemoryView memory();
 
