@@ -244,10 +244,16 @@ public final class SimCluster {
 
     /** Whether a host's node is in the newest configuration of any running node. */
     public boolean isMember(SimHost host) {
+        // A node that the healed cluster does not contact keeps a configuration that a later leader has overwritten.
+        SimHost leader = areFaultsActive() ? null : leader();
+        ConsensusView leading = leader == null ? null : core(leader);
+        long minTerm = leading == null ? 0 : leading.termAt(leading.commitIndex());
         Configuration newest = Configuration.EMPTY;
         for (SimHost other : hosts) {
             ConsensusView core = core(other);
-            if (core != null && core.configuration().index() > newest.index()) {
+            if (core != null
+                    && core.last().term() >= minTerm
+                    && core.configuration().index() > newest.index()) {
                 newest = core.configuration();
             }
         }

@@ -258,7 +258,12 @@ public final class SimGroups {
     /** Returns what keeps the groups from being settled; null if no move is left and no folder is missing or surplus. */
     public @Nullable String unsettled() {
         Node leader = homeLeader();
-        if (leader == null || leader.status().appliedIndex() < leader.status().commitIndex()) {
+        SimHost leaderHost = cluster.leader();
+        ConsensusView core = leaderHost == null ? null : cluster.core(leaderHost);
+        if (leader == null
+                || core == null
+                || core.termAt(core.commitIndex()) != core.term() // Its log may have changes of earlier terms.
+                || leader.status().appliedIndex() < core.commitIndex()) {
             return "the default group has no leader, or its leader lags";
         }
         List<GroupInfo> directory = directory();
