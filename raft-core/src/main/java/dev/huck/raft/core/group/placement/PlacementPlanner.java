@@ -48,7 +48,7 @@ public final class PlacementPlanner {
         }
         return directory.isRebalancing() && !isMoving
                 ? DirectoryCommands.rebalance(false)
-                : moveLeader(directory, available);
+                : moveLeader(directory, without(available, directory.drained()));
     }
 
     /** Returns the number of moves in progress, and of those that draining and rebalancing would add. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.TestDirectory;
 import java.util.Collections;
 import java.util.List;
@@ -82,6 +83,18 @@ class PlacementPlannerTest {
         directory.apply(DirectoryCommands.drain("1", true));
         assertEquals(4, run(directory, nodes(5).subList(1, 5)));
         assertEquals(Map.of("2", 4, "3", 4, "4", 2, "5", 2), directory.get().replicaCounts());
+    }
+
+    @Test
+    void drainedNodeGetsNoFurtherLeadership() {
+        TestDirectory directory = directory(6, 3, 3);
+        directory.apply(DirectoryCommands.drain("1", true));
+        for (GroupRecord group : directory.get().groups().values()) {
+            directory.apply(DirectoryCommands.prefer(group, "2"));
+        }
+
+        assertEquals(0, run(directory, nodes(3)));
+        assertEquals(Map.of("2", 3, "3", 3), directory.get().preferredLeaderCounts());
     }
 
     @Test
