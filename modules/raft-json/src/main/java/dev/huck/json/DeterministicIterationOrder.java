@@ -54,7 +54,7 @@ final class DeterministicIterationOrder {
     private DeterministicIterationOrder() {}
 
     private static String className(@Nullable Object value) {
-        return value == null ? "" : value.getClass().getName();
+        return value == null ? "" : StoredNames.binaryName(value.getClass());
     }
 
     /** Whether the iteration order of a collection class depends on hash codes. */

@@ -14,8 +14,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,30 +41,36 @@ final class ExceptionCodec {
 
     private final Class<?> type;
     private final String code;
+
+    /** The codes that are read: a renamed class also has the code of its name in Java. */
+    private final List<String> codes;
+
     private final Constructor<?> constructor;
-    private final Map<Field, JavaType> fields = new TreeMap<>(Comparator.comparing(Field::getName));
+    private final Map<Field, JavaType> fields =
+            new TreeMap<>(Comparator.comparing((Field field) -> StoredNames.of(field)));
     private int newestVersion = 1;
 
     /** Creates a codec, or throws {@link IllegalArgumentException} if the exception can't be sent. */
     ExceptionCodec(Class<?> type) {
         this.type = type;
-        code = type.getSimpleName().toUpperCase(Locale.ROOT);
+        code = StoredNames.of(type).toUpperCase(Locale.ROOT);
         if (Modifier.isAbstract(type.getModifiers())
                 || type.isAssignableFrom(RuntimeException.class)
                 || Error.class.isAssignableFrom(type)) {
             throw new IllegalArgumentException(type.getName() + " can't be sent: declare specific exceptions");
         }
-        if (RESERVED_CODES.contains(code) || Answer.of(new Result.Error(code)).outcome() != Outcome.ANSWERED) {
+        if (isReserved(code)) {
             throw new IllegalArgumentException(code + " is one of Huck's error codes: rename " + type.getName());
         }
-        for (Class<?> each = type; !each.getName().startsWith("java."); each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
-                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
-                    add(field);
-                }
-            }
-        }
+        String newCode = type.getSimpleName().toUpperCase(Locale.ROOT);
+        codes = isReserved(newCode) ? List.of(code) : List.of(code, newCode);
+        StoredNames.fields(type).forEach(this::add);
         constructor = messageConstructor(type);
+    }
+
+    private static boolean isReserved(String code) {
+        return RESERVED_CODES.contains(code)
+                || Answer.of(new Result.Error(code)).outcome() != Outcome.ANSWERED;
     }
 
     private void add(Field field) {
@@ -100,6 +108,11 @@ final class ExceptionCodec {
         return code;
     }
 
+    /** Whether a reply could stand for both exceptions. */
+    boolean clashesWith(ExceptionCodec other) {
+        return codes.stream().anyMatch(other.codes::contains);
+    }
+
     int newestVersion() {
         return newestVersion;
     }
@@ -113,7 +126,9 @@ final class ExceptionCodec {
             for (Field field : fields.keySet()) {
                 Object value = field.get(thrown);
                 if (SinceModule.since(field) <= version) {
-                    values.put(field.getName(), value);
+                    values.put(
+                            StoredNames.of(field),
+                            DeclaredValue.ifSealed(Objects.requireNonNull(fields.get(field)), value));
                 }
             }
             // A message that starts with a brace would be mistaken for the fields.
@@ -127,12 +142,16 @@ final class ExceptionCodec {
     }
 
     boolean matches(String error) {
-        return error.equals(code) || error.startsWith(code + " ");
+        return codes.contains(codeOf(error));
+    }
+
+    private static String codeOf(String error) {
+        return error.split(" ", 2)[0];
     }
 
     /** Creates the exception from an error reply that {@link #matches}. */
     Throwable decode(String error) throws IOException, ReflectiveOperationException {
-        String rest = error.substring(code.length());
+        String rest = error.substring(codeOf(error).length());
         Map<Field, @Nullable Object> values = new LinkedHashMap<>();
         if (rest.startsWith(" {")) {
             try (JsonParser in = ValueCodec.JSON.createParser(rest)) {
@@ -154,7 +173,8 @@ final class ExceptionCodec {
 
     private void readField(String name, JsonParser in, Map<Field, @Nullable Object> values) throws IOException {
         for (Map.Entry<Field, JavaType> field : fields.entrySet()) {
-            if (field.getKey().getName().equals(name)) {
+            if (field.getKey().getName().equals(name)
+                    || StoredNames.of(field.getKey()).equals(name)) {
                 ObjectReader reader = ValueCodec.JSON
                         .readerFor(field.getValue())
                         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

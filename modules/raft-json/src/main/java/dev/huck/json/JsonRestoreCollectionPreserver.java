@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.huck.raft.api.Formerly;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -75,7 +76,10 @@ final class JsonRestoreCollectionPreserver {
     void finish(Map<String, RestoreHint> hints) {
         byField.forEach((name, initial) -> {
             Object restored = initial.field().getValue(owner);
-            if (restored != null && restored != initial.collection() && !hints.containsKey("/" + name)) {
+            boolean hasHint = hints.containsKey("/" + name)
+                    || (initial.field().hasAnnotation(Formerly.class)
+                            && hints.containsKey("/" + initial.field().getName()));
+            if (restored != null && restored != initial.collection() && !hasHint) {
                 initial.field().setValue(owner, refill(initial.collection(), restored));
             }
         });

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,8 +125,10 @@ final class JsonRoundTripCheck {
 
     private void checkImplementations(JavaType sealed, String field) throws JsonMappingException {
         Set<String> names = new HashSet<>();
-        for (Class<?> each :
-                SealedTypeIntrospector.implementations(sealed.getRawClass()).toList()) {
+        List<Class<?>> all =
+                SealedTypeIntrospector.implementations(sealed.getRawClass()).toList();
+        StoredNames.requireDistinct(sealed.getRawClass(), all, Class::getSimpleName);
+        for (Class<?> each : all) {
             if (!names.add(each.getSimpleName())) {
                 throw notReadable(field, "two of its classes are called " + each.getSimpleName() + ": rename one");
             }

@@ -35,7 +35,8 @@ final class JsonStateCodec {
     /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
     private static final JsonMapper JSON = JsonMapper.builder(
                     JsonFactory.builder().streamReadConstraints(NO_LIMITS).build())
-            .annotationIntrospector(new SealedTypeIntrospector())
+            .annotationIntrospector(new FormerNameIntrospector(new SealedTypeIntrospector()))
+            .addHandler(new RenamedSubclassHandler())
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -59,7 +60,11 @@ final class JsonStateCodec {
      */
     JsonStateCodec(Object state) throws IOException {
         this.state = state;
-        JsonRoundTripCheck.checkTypes(JSON, state);
+        try {
+            JsonRoundTripCheck.checkTypes(JSON, state);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
         restore(write());
         initialCollections = new JsonRestoreCollectionPreserver(JSON, state);

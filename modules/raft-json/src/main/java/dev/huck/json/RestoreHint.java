@@ -24,8 +24,10 @@ record RestoreHint(
         return new RestoreHint(pointer, null, null, null);
     }
 
-    static RestoreHint of(Class<?> subclass) {
-        return new RestoreHint(null, subclass.getName(), null, null);
+    static RestoreHint of(Class<?> declared, Class<?> subclass) {
+        // A class is found by its former name only among the permitted subclasses.
+        boolean isRenamed = RenamedSubclassHandler.renamedSubclasses(declared).anyMatch(subclass::equals);
+        return new RestoreHint(null, isRenamed ? StoredNames.binaryName(subclass) : subclass.getName(), null, null);
     }
 
     static RestoreHint of(CollectionKind kind) {

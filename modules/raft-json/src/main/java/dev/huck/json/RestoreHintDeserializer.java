@@ -94,7 +94,7 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         if (original != null && needsClassHint(original)) {
             Class<?> actual = ObjectTraits.classOf(original.getClass());
             if (isSubclass(actual)) {
-                restore.hints.put(pointer, RestoreHint.of(actual));
+                restore.hints.put(pointer, RestoreHint.of(type.getRawClass(), actual));
             }
         }
         String name = restore.hint(pointer).subclass();
@@ -122,6 +122,12 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
 
     /** Loads a class without initialising it, so that a snapshot can only run the code of a declared type's subclass. */
     private Class<?> loadSubclass(JsonParser in, String name) throws JsonMappingException {
+        for (Class<?> renamed :
+                RenamedSubclassHandler.renamedSubclasses(type.getRawClass()).toList()) {
+            if (StoredNames.binaryName(renamed).equals(name)) {
+                return renamed;
+            }
+        }
         ClassLoader[] loaders = {
             type.getRawClass().getClassLoader(), Thread.currentThread().getContextClassLoader()
         };

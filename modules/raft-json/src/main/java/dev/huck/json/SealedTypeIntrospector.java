@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Jackson write the simple name of an object's class as {@code "@type"}, where the declared type is sealed and
+ * Makes Jackson write the stored name of an object's class as {@code "@type"}, where the declared type is sealed and
  * abstract. A sealed type with Jackson annotations is left to those.
  */
 final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
@@ -73,7 +73,7 @@ final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
     public @Nullable List<NamedType> findSubtypes(Annotated annotated) {
         return needsTypeIds(annotated)
                 ? implementations(annotated.getRawType())
-                        .map(type -> new NamedType(type, type.getSimpleName()))
+                        .map(type -> new NamedType(type, StoredNames.of(type)))
                         .toList()
                 : super.findSubtypes(annotated);
     }

@@ -113,7 +113,7 @@ final class ServiceMethod {
             }
         }
         ExceptionCodec codec = new ExceptionCodec(exception);
-        if (exceptions.stream().anyMatch(other -> other.code().equals(codec.code()))) {
+        if (exceptions.stream().anyMatch(codec::clashesWith)) {
             throw new IllegalArgumentException("two exceptions have the error code " + codec.code() + ": rename one");
         }
         int position = 0;

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -24,15 +23,19 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which types a typed service can send, and which version of the service a type or a value needs. */
 final class ServiceTypes {
@@ -71,6 +74,18 @@ final class ServiceTypes {
     private static final Set<Class<?>> CONTAINERS =
             Set.of(Collection.class, List.class, Set.class, Map.class, Optional.class);
 
+    private static final ClassValue<Map<String, Field>> MEMBERS_BY_NAME = new ClassValue<>() {
+        @Override
+        protected Map<String, Field> computeValue(Class<?> type) {
+            Map<String, Field> byName = new HashMap<>();
+            for (Field field : members(type)) {
+                byName.put(field.getName(), field);
+                byName.put(StoredNames.of(field), field);
+            }
+            return byName;
+        }
+    };
+
     private ServiceTypes() {}
 
     static boolean isInteger(JavaType type) {
@@ -104,9 +119,18 @@ final class ServiceTypes {
             }
             return Math.max(key == null ? 1 : check(key, seen), check(type.getContentType(), seen));
         }
+        if (SealedInterfaces.isSealed(raw)) {
+            int newest = 1;
+            for (Class<?> each : SealedInterfaces.implementations(raw)) {
+                newest =
+                        Math.max(newest, Math.max(SealedInterfaces.since(raw, each), check(subtype(type, each), seen)));
+            }
+            return newest;
+        }
         if (!raw.isEnum() && !raw.isRecord()) {
-            throw new IllegalArgumentException(type.toCanonical() + " can't be sent: use primitives, String, java.time,"
-                    + " enums, records, arrays, and List, Set, Map or Optional with their element types");
+            throw new IllegalArgumentException(
+                    type.toCanonical() + " can't be sent: use primitives, String, java.time,"
+                            + " enums, records, sealed interfaces, arrays, and List, Set, Map or Optional with their element types");
         }
         if (!raw.getName().startsWith("java.")) {
             requireOpen(raw);
@@ -129,28 +153,74 @@ final class ServiceTypes {
     }
 
     /** Returns the constants of an enum, or the fields of a record. */
-    private static List<Field> members(Class<?> type) {
-        return Arrays.stream(type.getDeclaredFields())
-                .filter(field -> type.isEnum() ? field.isEnumConstant() : !Modifier.isStatic(field.getModifiers()))
-                .toList();
+    static List<Field> members(Class<?> type) {
+        return StoredNames.fields(type);
     }
 
-    private static JavaType typeOf(Field field, JavaType owner) {
+    /** Returns the member that has a name, as its stored name or in Java; null if there is none. */
+    static @Nullable Field member(Class<?> type, String name) {
+        return MEMBERS_BY_NAME.get(type).get(name);
+    }
+
+    /** Returns the constant that a value names; null if it names none. Jackson ignores white space around the name. */
+    static @Nullable Field constant(Class<?> type, JsonNode value) {
+        return member(type, value.asText().trim());
+    }
+
+    static JavaType typeOf(Field field, JavaType owner) {
         return TYPES.resolveMemberType(field.getGenericType(), owner.getBindings());
+    }
+
+    /** Returns an implementation of a sealed interface, with the interface's type arguments. */
+    static JavaType subtype(JavaType sealed, Class<?> implementation) {
+        return TYPES.constructSpecializedType(sealed, implementation);
+    }
+
+    /** Whether a type that can be sent, or a type at any depth in it, has a class that passes a test. */
+    static boolean contains(JavaType type, Predicate<Class<?>> test) {
+        return contains(type, test, new HashSet<>());
+    }
+
+    private static boolean contains(JavaType type, Predicate<Class<?>> test, Set<JavaType> seen) {
+        Class<?> raw = type.getRawClass();
+        Stream<JavaType> parts;
+        if (SealedInterfaces.isSealed(raw)) {
+            parts = SealedInterfaces.implementations(raw).stream().map(each -> subtype(type, each));
+        } else if (raw.isRecord()) {
+            parts = members(raw).stream().map(field -> typeOf(field, type));
+        } else {
+            parts = Stream.of(type.getKeyType(), type.getContentType()).filter(Objects::nonNull);
+        }
+        return seen.add(type) && (test.test(raw) || parts.anyMatch(part -> contains(part, test, seen)));
+    }
+
+    /** Whether a class has a renamed component, constant or implementation. */
+    static boolean hasRenamedPart(Class<?> type) {
+        return SealedInterfaces.isSealed(type)
+                ? SealedInterfaces.implementations(type).stream().anyMatch(StoredNames::isRenamed)
+                : members(type).stream().anyMatch(StoredNames::isRenamed);
     }
 
     /** Returns the oldest version of the service that can read a valid value. */
     static int versionNeeded(JavaType type, JsonNode value) {
+        Class<?> raw = type.getRawClass();
         int needed = 1;
-        if (type.isEnumType() || type.isRecordType()) {
-            for (Field field : members(type.getRawClass())) {
-                JsonNode component = value.get(field.getName());
-                if (component != null) {
-                    needed = Math.max(needed, versionNeeded(typeOf(field, type), component));
-                }
-                // Jackson ignores white space around the name of a constant.
-                if (component != null || value.asText().trim().equals(field.getName())) {
+        if (SealedInterfaces.isSealed(raw)) {
+            Class<?> implementation = SealedInterfaces.implementation(raw, value);
+            if (implementation != null) {
+                needed = Math.max(
+                        SealedInterfaces.since(raw, implementation),
+                        versionNeeded(subtype(type, implementation), SealedInterfaces.content(value)));
+            }
+        } else if (raw.isEnum()) {
+            Field constant = constant(raw, value);
+            needed = constant == null ? 1 : SinceModule.since(constant);
+        } else if (raw.isRecord()) {
+            for (Map.Entry<String, JsonNode> component : value.properties()) {
+                Field field = member(raw, component.getKey());
+                if (field != null) {
                     needed = Math.max(needed, SinceModule.since(field));
+                    needed = Math.max(needed, versionNeeded(typeOf(field, type), component.getValue()));
                 }
             }
         } else if (type.isReferenceType()) {

@@ -38,7 +38,7 @@ final class SinceModule extends SimpleModule {
         this.version = version;
     }
 
-    /** Returns the version that has added a method or a field. */
+    /** Returns the version that has added an element. */
     static int since(AnnotatedElement element) {
         Since since = element.getAnnotation(Since.class);
         if (since != null && since.value() < 1) {

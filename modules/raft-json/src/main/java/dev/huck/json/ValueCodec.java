@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,8 +12,8 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,8 @@ final class ValueCodec {
     private final JavaType type;
     private final Form form;
     private final int newestVersion;
+    private final boolean hasRenamedParts;
+    private final boolean hasSealedParts;
     private final ObjectReader argumentReader;
     private final ObjectReader resultReader;
 
@@ -59,6 +63,8 @@ final class ValueCodec {
     ValueCodec(JavaType type) {
         this.type = type;
         newestVersion = ServiceTypes.check(type);
+        hasRenamedParts = ServiceTypes.contains(type, ServiceTypes::hasRenamedPart);
+        hasSealedParts = ServiceTypes.contains(type, SealedInterfaces::isSealed);
         form = form(type);
         argumentReader = JSON.readerFor(type);
         // A client may be older than the nodes.
@@ -97,7 +103,8 @@ final class ValueCodec {
                 .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .build();
         return JsonMapper.builder(factory)
-                .annotationIntrospector(NopAnnotationIntrospector.instance)
+                .annotationIntrospector(new FormerNameIntrospector(SealedInterfaces.INTROSPECTOR))
+                .addHandler(new RenamedSubclassHandler())
                 .visibility(PropertyAccessor.GETTER, Visibility.NONE)
                 .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
                 .visibility(PropertyAccessor.SETTER, Visibility.NONE)
@@ -136,7 +143,7 @@ final class ValueCodec {
         try {
             return form == Form.TEXT
                     ? json.valueToTree(value).asText().getBytes(StandardCharsets.UTF_8)
-                    : json.writeValueAsBytes(value);
+                    : json.writeValueAsBytes(hasSealedParts ? new DeclaredValue(type, value) : value);
         } catch (JsonProcessingException e) {
             // An IOException would count as a failure of the node.
             throw new IllegalArgumentException("a " + type.toCanonical() + " can't be written as JSON", e);
@@ -167,6 +174,36 @@ final class ValueCodec {
         }
     }
 
+    /**
+     * Returns an argument with the {@linkplain StoredNames stored names}, which every version of the program can read;
+     * null if the argument needs no change.
+     *
+     * @throws IllegalArgumentException if the argument is invalid; the message says why
+     */
+    byte @Nullable [] storedForm(Command command, int position) {
+        if (!hasRenamedParts) {
+            return null;
+        }
+        try {
+            JsonNode given = exactTree(command, position, StreamReadConstraints.DEFAULT_MAX_DEPTH);
+            JsonNode stored = StoredForm.of(type, given);
+            if (stored.equals(given)) {
+                return null;
+            }
+            return form == Form.TEXT
+                    ? stored.asText().getBytes(StandardCharsets.UTF_8)
+                    : JSON.writeValueAsBytes(stored);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(describe(e), e);
+        }
+    }
+
+    private JsonNode exactTree(Command command, int position, int maxDepth) throws IOException {
+        return form == Form.TEXT
+                ? TextNode.valueOf(command.string(position))
+                : ExactJsonTree.read(command.bytes(position), maxDepth);
+    }
+
     private JsonNode tree(Command command, int position) throws IOException {
         return form == Form.TEXT ? TextNode.valueOf(command.string(position)) : JSON.readTree(command.bytes(position));
     }
@@ -174,6 +211,16 @@ final class ValueCodec {
     private String describe(IOException e) {
         if (e instanceof UnrecognizedPropertyException unknown) {
             return "it has the unknown field '" + unknown.getPropertyName() + "'";
+        }
+        if (e instanceof InvalidTypeIdException invalid) {
+            Class<?> sealed = invalid.getBaseType().getRawClass();
+            String names = SealedInterfaces.implementations(sealed).stream()
+                    .map(Class::getSimpleName)
+                    .collect(Collectors.joining(", "));
+            String id = invalid.getTypeId();
+            return "it has a " + sealed.getSimpleName()
+                    + (id == null ? " without \"@type\"" : " with the unknown \"@type\" '" + id + "'")
+                    + ": use one of " + names;
         }
         String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
         return "it is not a " + type.getRawClass().getSimpleName() + (form == Form.JSON ? " in JSON: " : ": ")

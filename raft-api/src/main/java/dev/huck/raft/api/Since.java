@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks what a later version has added to a {@linkplain Client#as(Class) typed service}: a method, a record's
- * component, an enum's constant, or a field of an exception or of the state. The highest number is the newest
- * {@linkplain Machine#versions version} that the service supports.
+ * component, an enum's constant, a subclass of a sealed interface, or a field of an exception or of the state. The
+ * highest number is the newest {@linkplain Machine#versions version} that the service supports.
  *
  * <p>Until every member supports that version, new nodes execute writes as the old nodes do: they refuse a call that
  * uses the addition, and leave the addition out of results. A component or field that is null, zero, false or an empty
@@ -17,7 +17,7 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.METHOD, ElementType.FIELD})
+@Target({ElementType.METHOD, ElementType.FIELD, ElementType.TYPE, ElementType.PARAMETER})
 public @interface Since {
     /**
      * Names the version that has added the element.
