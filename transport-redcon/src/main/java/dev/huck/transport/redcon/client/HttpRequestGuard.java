@@ -40,7 +40,9 @@ final class HttpRequestGuard {
         long until = quietUntil.get();
         if (now - until >= 0 && quietUntil.compareAndSet(until, now + LOG_INTERVAL_NANOS)) {
             log.warn(
-                    "client {} sent an HTTP request and was disconnected; possibly an attack through a web page",
+                    "client {} sent an HTTP request and was disconnected, because nothing serves HTTP on this connection."
+                            + " For /readyz, /metrics and commands over HTTP, add service-http (the artifact dev.huck:service-http) to the class path."
+                            + " If you expect no HTTP, a web page may have sent the request",
                     remote);
         }
     }

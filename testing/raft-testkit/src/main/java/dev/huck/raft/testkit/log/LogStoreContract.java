@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
  * }</pre>
  *
  * <p>Tests that reopen the store are skipped if it is not durable ({@link LogStoreProvider#isDurable}). Override
- * {@link #faults} and {@link #watched} to enable the tests of damage and crashes. Skipped tests print a line that
- * starts with {@code SKIPPED}.
+ * {@link #faults} and {@link #watched} to enable the tests of damage and crashes. JUnit reports the others as
+ * skipped, with the reason.
  *
  * <p>Random tests print their seed; {@code -Dhuck.log.seed=…} repeats a run.
  */
@@ -84,96 +84,87 @@ public abstract class LogStoreContract extends LogStoreDamageContract {
 
     @Test
     public void aStoreIsFoundOnDiskOnceItWasOpened() {
-        if (durable()) {
-            assertTrue(provider().existsIn(directory()));
-            assertFalse(provider().existsIn(inTemporary("elsewhere")));
-        }
+        assumeDurable();
+        assertTrue(provider().existsIn(directory()));
+        assertFalse(provider().existsIn(inTemporary("elsewhere")));
     }
 
     @Test
     public void aTruncatedSuffixStaysGoneAfterReopening() throws IOException {
-        if (durable()) {
-            store().append(entries(1, 9, 1));
-            store().truncateSuffix(7);
-            assertHolds(reopen(), LogPosition.START, entries(1, 6, 1));
-            store().append(entries(7, 7, 2));
-            store().truncateSuffix(7);
-            assertHolds(reopen(), LogPosition.START, entries(1, 6, 1));
-        }
+        assumeDurable();
+        store().append(entries(1, 9, 1));
+        store().truncateSuffix(7);
+        assertHolds(reopen(), LogPosition.START, entries(1, 6, 1));
+        store().append(entries(7, 7, 2));
+        store().truncateSuffix(7);
+        assertHolds(reopen(), LogPosition.START, entries(1, 6, 1));
     }
 
     @Test
     public void aTruncatedPrefixStaysGoneAfterReopening() throws IOException {
-        if (durable()) {
-            store().append(entries(1, 2_000, 1));
-            store().truncatePrefix(1_990);
-            assertHolds(reopen(), new LogPosition(1_990, 1), entries(1_991, 2_000, 1));
-            store().truncatePrefix(2_000);
-            assertHolds(reopen(), new LogPosition(2_000, 1), List.of());
-            store().append(entries(2_001, 2_001, 1));
-            assertHolds(reopen(), new LogPosition(2_000, 1), entries(2_001, 2_001, 1));
-        }
+        assumeDurable();
+        store().append(entries(1, 2_000, 1));
+        store().truncatePrefix(1_990);
+        assertHolds(reopen(), new LogPosition(1_990, 1), entries(1_991, 2_000, 1));
+        store().truncatePrefix(2_000);
+        assertHolds(reopen(), new LogPosition(2_000, 1), List.of());
+        store().append(entries(2_001, 2_001, 1));
+        assertHolds(reopen(), new LogPosition(2_000, 1), entries(2_001, 2_001, 1));
     }
 
     @Test
     public void aResetLogIsTheSameAfterReopening() throws IOException {
-        if (durable()) {
-            store().append(entries(1, 9, 1));
-            store().reset(new LogPosition(100, 5));
-            assertHolds(reopen(), new LogPosition(100, 5), List.of());
-            store().append(entries(101, 102, 6));
-            assertHolds(reopen(), new LogPosition(100, 5), entries(101, 102, 6));
-        }
+        assumeDurable();
+        store().append(entries(1, 9, 1));
+        store().reset(new LogPosition(100, 5));
+        assertHolds(reopen(), new LogPosition(100, 5), List.of());
+        store().append(entries(101, 102, 6));
+        assertHolds(reopen(), new LogPosition(100, 5), entries(101, 102, 6));
     }
 
     @Test
     public void whatWasSyncedIsThereAfterReopeningAtEveryLevel() throws IOException {
-        if (durable()) {
-            long next = 1;
-            for (Durability durability : Durability.values()) {
-                reopen(durability).append(entries(next, next + 9, 1));
-                store().sync();
-                next += 10;
-                assertHolds(reopen(durability), LogPosition.START, entries(1, next - 1, 1));
-            }
+        assumeDurable();
+        long next = 1;
+        for (Durability durability : Durability.values()) {
+            reopen(durability).append(entries(next, next + 9, 1));
+            store().sync();
+            next += 10;
+            assertHolds(reopen(durability), LogPosition.START, entries(1, next - 1, 1));
         }
     }
 
     @Test
     public void aDirectoryIsOpenedOnceAtATime() throws IOException {
-        if (durable()) {
-            store().append(entries(1, 3, 1));
-            assertThrows(IOException.class, () -> provider().open(directory(), Durability.HIGH));
-            store().append(entries(4, 4, 1));
-            assertHolds(reopen(), LogPosition.START, entries(1, 4, 1));
-        }
+        assumeDurable();
+        store().append(entries(1, 3, 1));
+        assertThrows(IOException.class, () -> provider().open(directory(), Durability.HIGH));
+        store().append(entries(4, 4, 1));
+        assertHolds(reopen(), LogPosition.START, entries(1, 4, 1));
     }
 
     @Test
     public void aKilledProcessLeavesTheStateAfterAPrefixOfItsChanges() throws Exception {
-        if (durable()) {
-            Random random = new Random(seed("kills"));
-            for (Durability durability : Durability.values()) {
-                for (int kill = 0; kill < (runsBriefly() ? 1 : KILLS); kill++) {
-                    new KilledWriter(provider(), directory(), durability, jvmOptions(), random.nextLong())
-                            .run(this::reopen, this::closeStore, random.nextInt(150), () -> {});
-                }
+        assumeDurable();
+        Random random = new Random(seed("kills"));
+        for (Durability durability : Durability.values()) {
+            for (int kill = 0; kill < (runsBriefly() ? 1 : KILLS); kill++) {
+                new KilledWriter(provider(), directory(), durability, jvmOptions(), random.nextLong())
+                        .run(this::reopen, this::closeStore, random.nextInt(150), () -> {});
             }
         }
     }
 
     @Test
     public void aDirectoryThatAnotherProcessHasOpenIsRefusedUntilThatIsDead() throws Exception {
-        if (durable()) {
-            KilledWriter other = new KilledWriter(provider(), directory(), Durability.HIGH, jvmOptions(), 1);
-            other.run(this::reopen, this::closeStore, 1, () -> {
-                IOException refused =
-                        assertThrows(IOException.class, () -> provider().open(directory(), Durability.HIGH));
-                assertTrue(
-                        String.valueOf(refused.getMessage())
-                                .contains(directory().toString()),
-                        () -> "the directory is named: " + refused.getMessage());
-            });
-        }
+        assumeDurable();
+        KilledWriter other = new KilledWriter(provider(), directory(), Durability.HIGH, jvmOptions(), 1);
+        other.run(this::reopen, this::closeStore, 1, () -> {
+            IOException refused =
+                    assertThrows(IOException.class, () -> provider().open(directory(), Durability.HIGH));
+            assertTrue(
+                    String.valueOf(refused.getMessage()).contains(directory().toString()),
+                    () -> "the directory is named: " + refused.getMessage());
+        });
     }
 }

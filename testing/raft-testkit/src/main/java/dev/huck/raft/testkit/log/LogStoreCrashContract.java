@@ -22,14 +22,9 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
     @Test
     @Tag("long")
     public void aCrashAtAnyStepLeavesTheStateAfterAPrefixOfTheChangesWithAllThatWasSynced() throws IOException {
-        if (!durable()) {
-            return;
-        }
+        assumeDurable();
         Optional<WatchedStores> watched = watched();
-        if (watched.isEmpty()) {
-            skipped("a crash at any step", "its test does not override watched()");
-            return;
-        }
+        assumeOverridden(watched.isPresent(), "watched()");
         for (Durability durability : Durability.values()) {
             long seed = seed("crashes at " + durability);
             new CrashInjectionRun(provider(), watched.get(), inTemporary(durability.name()), durability, seed)
@@ -40,14 +35,9 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
     /** After a failed disk operation the store refuses all changes, and can be recovered by reopening. */
     @Test
     public void aStepThatFailsIsFinalAndWhatItLeftIsNotBelieved() throws IOException {
-        if (!durable()) {
-            return;
-        }
+        assumeDurable();
         Optional<WatchedStores> watched = watched();
-        if (watched.isEmpty()) {
-            skipped("a write or a sync that fails", "its test does not override watched()");
-            return;
-        }
+        assumeOverridden(watched.isPresent(), "watched()");
         long seed = seed("failing steps");
         Durability[] levels = Durability.values();
         int step = 0;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,9 +30,6 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     public void damagedEntriesCostNothingButThemselves() throws IOException {
         for (long[] victims : new long[][] {{200}, {1}, {400}, {199, 200, 201}, {1, 2, 150, 151, 300, 399, 400}}) {
             DamagedLogModel expected = damaged(victims);
-            if (expected == null) {
-                return;
-            }
             expected.assertFoundIn(store());
             expected.assertFoundIn(reopen());
         }
@@ -43,10 +39,8 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Tag("long")
     public void aLogOfWhichEveryEntryIsDamagedKeepsItsEnds() throws IOException {
         DamagedLogModel expected = damaged(LongStream.rangeClosed(1, 400).toArray());
-        if (expected != null) {
-            expected.assertFoundIn(store());
-            change(expected, new LogChange.TruncateSuffix(1));
-        }
+        expected.assertFoundIn(store());
+        change(expected, new LogChange.TruncateSuffix(1));
     }
 
     /** Entries can be appended to a log that has damaged entries. */
@@ -54,9 +48,6 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     public void whatFollowsADamagedLogIsAppended() throws IOException {
         for (long[] victims : new long[][] {{200}, {399, 400}}) {
             DamagedLogModel expected = damaged(victims);
-            if (expected == null) {
-                return;
-            }
             change(expected, new LogChange.Append(uniqueEntries(401, 420, 3)));
             change(expected, new LogChange.Append(uniqueEntries(421, 421, 3)));
         }
@@ -70,9 +61,6 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     public void theSuffixIsTruncatedAnywhereInADamagedLog() throws IOException {
         for (long from : new long[] {200, 150, 300, 201, 202, 203, 1}) {
             DamagedLogModel expected = damaged(200, 201, 202, 350);
-            if (expected == null) {
-                return;
-            }
             change(expected, new LogChange.TruncateSuffix(from));
             change(expected, new LogChange.Append(uniqueEntries(from, from + 9, 4)));
         }
@@ -82,9 +70,6 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     public void thePrefixIsTruncatedAnywhereInADamagedLog() throws IOException {
         for (long through : new long[] {200, 150, 300, 199, 201, 202, 400}) {
             DamagedLogModel expected = damaged(50, 200, 201, 202);
-            if (expected == null) {
-                return;
-            }
             change(expected, new LogChange.TruncatePrefix(through));
             change(expected, new LogChange.Append(uniqueEntries(401, 410, 4)));
         }
@@ -93,19 +78,14 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Test
     public void aResetDropsAllDamage() throws IOException {
         DamagedLogModel expected = damaged(1, 200, 400);
-        if (expected != null) {
-            change(expected, new LogChange.Reset(new LogPosition(300, 5)));
-            change(expected, new LogChange.Append(uniqueEntries(301, 310, 5)));
-        }
+        change(expected, new LogChange.Reset(new LogPosition(300, 5)));
+        change(expected, new LogChange.Append(uniqueEntries(301, 310, 5)));
     }
 
     /** Alternates random changes and random damage. */
     @Test
     public void aLogThatIsDamagedAgainAndAgainKeepsWhatIsWhole() throws IOException {
         DamagedLogModel expected = damaged(200);
-        if (expected == null) {
-            return;
-        }
         long seed = seed("random damage");
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
@@ -134,18 +114,12 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     }
 
     /**
-     * Creates a log of 400 entries in two terms, then syncs, damages and reopens it. Returns null if the test can't
+     * Creates a log of 400 entries in two terms, then syncs, damages and reopens it. Skips the test if it can't
      * damage the store.
      */
-    private @Nullable DamagedLogModel damaged(long... victims) throws IOException {
-        if (!durable()) {
-            return null;
-        }
-        if (faults().isEmpty()) {
-            System.out.println(
-                    "SKIPPED " + provider().name() + " damaged entries: its test does not override faults()");
-            return null;
-        }
+    private DamagedLogModel damaged(long... victims) throws IOException {
+        assumeDurable();
+        assumeOverridden(faults().isPresent(), "faults()");
         LogContents contents = new LogContents();
         LogStore store = store();
         store.reset(LogPosition.START);

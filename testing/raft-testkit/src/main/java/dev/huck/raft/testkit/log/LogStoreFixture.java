@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
@@ -179,10 +180,14 @@ public abstract class LogStoreFixture {
 
     /** Whether the store is durable, so that tests can reopen it. */
     final boolean durable() {
-        if (!provider().isDurable()) {
-            skipped("reopening", "its provider says that it is not durable (isDurable)");
-        }
         return provider().isDurable();
+    }
+
+    /** Skips the test unless the store is durable. */
+    final void assumeDurable() {
+        assumeTrue(
+                durable(),
+                () -> provider().name() + " can't be reopened: its provider says that it is not durable (isDurable)");
     }
 
     /** Chooses a random seed and prints it, so that the run can be repeated. */
@@ -193,9 +198,9 @@ public abstract class LogStoreFixture {
         return seed;
     }
 
-    /** Prints that a test is skipped, because the skip might go unnoticed otherwise. */
-    final void skipped(String what, String why) {
-        System.out.println("SKIPPED " + provider().name() + " " + what + ": " + why);
+    /** Skips the test unless the subclass has overridden a method. */
+    final void assumeOverridden(boolean isOverridden, String method) {
+        assumeTrue(isOverridden, () -> "the test of " + provider().name() + " does not override " + method);
     }
 
     /** An entry whose payload contains its index and term. */

@@ -27,14 +27,9 @@ public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
 
     @Test
     public void aDamagedEntryIsReportedByItsIndexAndNeverHandedOver() throws IOException {
-        if (!durable()) {
-            return;
-        }
+        assumeDurable();
         Optional<LogStoreFaults> faults = faults();
-        if (faults.isEmpty()) {
-            skipped("a damaged entry is reported", "its test does not override faults()");
-            return;
-        }
+        assumeOverridden(faults.isPresent(), "faults()");
         List<LogEntry> entries = new ArrayList<>(entries(1, 400, 1));
         byte[] payload = new byte[300];
         new Random(7).nextBytes(payload);
@@ -60,16 +55,11 @@ public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
     @Test
     @Tag("long")
     public void damageToAnyRecordIsReportedOrDoesNoHarm() throws IOException {
-        if (!durable()) {
-            return;
-        }
+        assumeDurable();
         LogContents contents = writeTruncatedAndCompactedLog();
         List<StoredRecord> records =
                 faults().isEmpty() ? List.of() : faults().get().records(directory());
-        if (records.isEmpty()) {
-            skipped("damage to records of every kind", "its test does not override faults() with records()");
-            return;
-        }
+        assumeOverridden(!records.isEmpty(), "faults() with records()");
         new DamageInjectionRun(provider(), directory(), inTemporary("damaged"), contents, seed("damage"), runsBriefly())
                 .run(records);
     }

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Contract tests for {@link dev.huck.raft.api.spi.Transport} implementations. Extend this class:
@@ -43,8 +44,7 @@ import org.junit.jupiter.api.Test;
  * }</pre>
  *
  * <p>All tests use free ports on loopback. A transport may lose frames, so tests resend them until they arrive.
- * Override {@link #client} to enable the tests with clients. Skipped tests print a line that starts with
- * {@code SKIPPED}.
+ * Override {@link #client} to enable the tests with clients. Without it, JUnit reports them as skipped.
  */
 public abstract class TransportContract {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -331,9 +331,8 @@ public abstract class TransportContract {
         try (FakeGateway station = open().start()) {
             Optional<ProtocolClient> connected = client(station.transport.address());
             if (connected.isEmpty()) {
-                System.out.println(
-                        "SKIPPED " + provider().name() + " " + what + ": its test does not override client()");
-                return;
+                throw new TestAbortedException(
+                        provider().name() + " " + what + ": its test does not override client()");
             }
             try (ProtocolClient client = connected.get()) {
                 visit.run(station, client);
@@ -436,8 +435,7 @@ public abstract class TransportContract {
         withClient(what, (station, client) -> {
             Optional<Socket> socket = client.socket();
             if (socket.isEmpty()) {
-                System.out.println("SKIPPED " + provider().name() + " " + what + ": its client has no socket()");
-                return;
+                throw new TestAbortedException(provider().name() + " " + what + ": its client has no socket()");
             }
             List<Command> commands = new ArrayList<>(commands(0, 100));
             commands.add(Command.of(FakeGateway.RecordingSession.LEAVE));
@@ -447,8 +445,7 @@ public abstract class TransportContract {
             FakeGateway.RecordingSession guest = station.sessions.get(0);
             EchoHandler echo = guest.successor.join();
             if (echo == null) {
-                System.out.println("SKIPPED " + provider().name() + " " + what + ": its takeOver() returns false");
-                return;
+                throw new TestAbortedException(provider().name() + " " + what + ": its takeOver() returns false");
             }
             assertEquals(EchoHandler.GREETING, read(socket.get(), EchoHandler.GREETING.length()));
             assertEquals(new String(TYPED_AHEAD, US_ASCII), read(socket.get(), TYPED_AHEAD.length));
