@@ -25,6 +25,8 @@ module dev.huck.raft.core {
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.platform.jvm to
             dev.huck.raft.testkit;
+    exports dev.huck.raft.core.platform.logging to
+            dev.huck.raft.testkit;
     exports dev.huck.raft.core.platform.memory to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.model.message to

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -51,6 +52,7 @@ public final class HuckServer {
     final Supplier<? extends Machine> machine;
     final List<CustomOption> options = new ArrayList<>();
     final List<LeaderTask> leaderTasks = new ArrayList<>();
+    final List<Consumer<Options.Builder>> groupTasks = new ArrayList<>();
     String version;
     String description = "A server that survives the loss of a minority of its machines.";
     int port = 7481;
@@ -157,6 +159,21 @@ public final class HuckServer {
      */
     public HuckServer whileLeader(LeaderTask task) {
         leaderTasks.add(Objects.requireNonNull(task, "task"));
+        return this;
+    }
+
+    /**
+     * Adds a task that runs for each group of a kind, on the node that leads the group; see
+     * {@link Options.Builder#whileLeader}. A node that only initializes its directory runs no task.
+     *
+     * @param kind a {@linkplain #kind registered kind}, or {@code default}
+     * @param tasks gets the name of a group, and returns its task
+     * @return this
+     */
+    public HuckServer whileLeader(String kind, Function<String, LeaderTask> tasks) {
+        Objects.requireNonNull(kind, "kind");
+        Objects.requireNonNull(tasks, "tasks");
+        groupTasks.add(builder -> builder.whileLeader(kind, tasks));
         return this;
     }
 

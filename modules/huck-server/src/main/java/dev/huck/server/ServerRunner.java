@@ -113,7 +113,6 @@ final class ServerRunner {
         arguments.attempt(() -> Logging.configure(arguments.logLevel()));
         arguments.warnOfVisibleSecrets();
         arguments.attempt(arguments::applyCustomOptions);
-        arguments.attempt(arguments::isInitOnly);
         return arguments.options(ServerRunner::backends);
     }
 

@@ -140,6 +140,11 @@ final class ServerSettings {
         Options.Builder options = Options.builder();
         options.refusesHiddenCommands(true);
         server.kinds.forEach(options::kind);
+        errors.collect(() -> {
+            if (!isInitOnly()) {
+                server.groupTasks.forEach(task -> task.accept(options));
+            }
+        });
         server.defaults.accept(options);
         options.programName(server.name);
         options.directory(defaultDirectory()).programVersion(server.version).joinsIfInvited(true);

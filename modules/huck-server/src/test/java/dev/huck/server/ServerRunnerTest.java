@@ -59,6 +59,20 @@ class ServerRunnerTest {
     }
 
     @Test
+    void serverDeclaresTheTasksOfAKindUnlessItOnlyInitializes() {
+        Function<String, LeaderTask> tasks = group -> (client, term) -> {};
+        server.whileLeader("stock", tasks).kind("stock", EmptyMachine::new);
+        List<Object> declared = new ArrayList<>();
+        Function<Options, Node> refusing = options -> {
+            declared.add(options.leaderTasks());
+            throw new HuckException.StartFailed("ERR the test needs no node", null);
+        };
+        run(refusing);
+        run(refusing, "--init-run-quit");
+        assertEquals(List.of(Map.of("stock", List.of(tasks)), Map.of()), declared);
+    }
+
+    @Test
     void nodeThatCannotStartIsReportedInOneLine() {
         int code = run(options -> {
             throw new HuckException.StartFailed("ERR port 7481 is in use: stop what listens there", null);

@@ -2,7 +2,7 @@ package dev.huck.raft.api;
 
 /**
  * Work that only the leader does, such as a periodic job or a call to another system. Register the task on every node
- * with {@link Node#whileLeader}.
+ * with {@link Node#whileLeader} or, for all groups of a kind, with {@link Options.Builder#whileLeader}.
  *
  * <p><b>Start.</b> A run starts when the node has become the leader and has applied all entries of earlier leaders.
  *

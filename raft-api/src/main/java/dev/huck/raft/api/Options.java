@@ -5,11 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -566,6 +569,11 @@ public final class Options {
         return values.kinds;
     }
 
+    /** @return the leader tasks of each kind of state machine, by the kind's name; see {@link Builder#whileLeader} */
+    public Map<String, List<Function<String, LeaderTask>>> leaderTasks() {
+        return values.leaderTasks;
+    }
+
     /** @return the number of shards of a new cluster; 0 for none */
     public int shards() {
         return values.shards;
@@ -649,6 +657,7 @@ public final class Options {
         private @Nullable String programVersion;
         private InstantSource clock = InstantSource.system();
         private Map<String, Supplier<? extends Machine>> kinds = Map.of();
+        private Map<String, List<Function<String, LeaderTask>>> leaderTasks = Map.of();
         private int shards;
         private int clusterPort;
 
@@ -718,6 +727,7 @@ public final class Options {
             this.programVersion = other.programVersion;
             this.clock = other.clock;
             this.kinds = other.kinds;
+            this.leaderTasks = other.leaderTasks;
             this.shards = other.shards;
             this.clusterPort = other.clusterPort;
         }
@@ -762,6 +772,23 @@ public final class Options {
             Map<String, Supplier<? extends Machine>> all = new TreeMap<>(kinds);
             all.put(name, Objects.requireNonNull(machine, "machine"));
             this.kinds = Collections.unmodifiableMap(all);
+            return this;
+        }
+
+        /**
+         * Adds a task that runs for each group of a kind, on the node that leads the group; see {@link LeaderTask}. Add
+         * it on every node. The task follows the group when it is created, moves, or restarts.
+         *
+         * @param kind a {@linkplain #kind registered kind}, or {@link Groups#DEFAULT}, which includes the default group
+         * @param tasks gets the name of a group, and returns its task; called for each run, on that run's thread
+         * @return this
+         */
+        public Builder whileLeader(String kind, Function<String, LeaderTask> tasks) {
+            List<Function<String, LeaderTask>> ofKind = new ArrayList<>(leaderTasks.getOrDefault(kind, List.of()));
+            ofKind.add(Objects.requireNonNull(tasks, "tasks"));
+            Map<String, List<Function<String, LeaderTask>>> all = new TreeMap<>(leaderTasks);
+            all.put(kind, List.copyOf(ofKind));
+            this.leaderTasks = Collections.unmodifiableMap(all);
             return this;
         }
 
@@ -1191,6 +1218,11 @@ public final class Options {
                             && clusterPort <= MAX_PORT
                             && (clusterPort == 0 || !address.endsWith(":" + clusterPort)),
                     "clusterPort must be a port other than the node's own, or 0 for none");
+            for (String kind : leaderTasks.keySet()) {
+                check(
+                        kind.equals(Groups.DEFAULT) || kinds.containsKey(kind),
+                        "whileLeader names the unknown kind '" + kind + "': register it with kind(name, machine)");
+            }
             check(snapshotsKept >= 1, "snapshotsKept must be at least 1");
             check(maxCommandBytes >= 1024 && maxCommandBytes <= 512 << 20, "maxCommandBytes must be 1 KiB to 512 MiB");
             check(memoryBudgetBytes >= 1 << 20, "memoryBudgetBytes must be at least 1 MiB");

@@ -19,9 +19,26 @@ public interface ReadContext {
      * Replicated time follows the leader's wall clock but never goes backwards or stands still, even across leader
      * changes, replays and restores: if a leader's clock is behind, time continues from the previous timestamp.
      *
+     * <p>In a read, the time has a resolution of 100 ms. If the last entry is older than that, the leader's current
+     * time is first written to the log, and then the read runs again. So no later leader can undo a time that a read
+     * has seen. If the log takes no entry, for example on a full disk, the read gets the time of the last entry.
+     *
+     * <p>A {@link Consistency#LOW} read waits for that entry only if the time is older than the read's staleness
+     * bound. Otherwise it gets the time of the last entry, and the entry is written for later reads.
+     *
      * @return nanoseconds since the epoch; 0 before the first stamped entry
      */
     long nanos();
+
+    /**
+     * The replicated time of the last applied command; in a mutation, that of the command being applied. Unlike
+     * {@link #nanos}, this time stands still while there are no writes, and never makes a read wait.
+     *
+     * @return nanoseconds since the epoch, at most {@link #nanos}
+     */
+    default long appliedNanos() {
+        return nanos();
+    }
 
     /**
      * The replicated time.

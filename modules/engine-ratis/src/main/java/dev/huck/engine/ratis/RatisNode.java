@@ -217,7 +217,7 @@ final class RatisNode extends AbstractNode {
             throw e;
         }
         startServing(host.environment().newThread("absences"), () -> {});
-        groupHost().start();
+        startGroups();
         if (options.join().isPresent()) {
             changes.join(file, this::fail);
         }

@@ -5,9 +5,11 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +20,22 @@ import org.jspecify.annotations.Nullable;
  * @param home the default group
  * @param machine creates the default group's state machine
  * @param failed stops the node
+ * @param listener is told of each replica that the node opens
  */
 public record GroupNode(
         ProcessResources resources,
         GroupEngine engine,
         RunningReplica home,
         Supplier<? extends Machine> machine,
-        Consumer<Throwable> failed) {
+        Consumer<Throwable> failed,
+        ReplicaListener listener) {
+    /** Receives the replicas that a node opens, on the thread for groups. */
+    @FunctionalInterface
+    public interface ReplicaListener {
+        /** @param isServing whether the replica accepts clients; thread-safe */
+        void opened(ReplicaIdentity identity, RunningReplica replica, BooleanSupplier isServing);
+    }
+
     NodeEnvironment environment() {
         return resources.environment();
     }

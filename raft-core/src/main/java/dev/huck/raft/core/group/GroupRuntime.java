@@ -14,6 +14,7 @@ import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,11 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The threads and components for groups, which a node starts only when it needs them. Thread-safe. */
 final class GroupRuntime {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     final EventThread thread;
     final SharedThreadPools pools;

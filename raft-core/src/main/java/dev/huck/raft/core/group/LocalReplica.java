@@ -15,16 +15,16 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ReplicaRecord;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /** One folder of a replica on this node, from its creation to its deletion. Used on the thread for groups. */
 final class LocalReplica {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final String group;
@@ -42,7 +42,7 @@ final class LocalReplica {
     private @Nullable ShardAgent shardAgent;
     private @Nullable ReplicaEndpoint endpoint;
     private boolean hasLostLog;
-    private boolean isServing;
+    private volatile boolean isServing;
 
     /** The cluster id that the replica had when it last ran; 0 for none. */
     private long clusterId;
@@ -250,6 +250,7 @@ final class LocalReplica {
         RunningReplica replica = started.replica();
         leader = new GroupLeaderAgent(directory, replica.context().cluster(), replica.runner(), supervisor::wake);
         supervisor.registry().add(started.identity(), replica);
+        supervisor.listener().opened(started.identity(), replica, () -> isServing);
         directory.onThread(replica.stopped()).whenComplete((done, failure) -> stopped(started, failure));
     }
 

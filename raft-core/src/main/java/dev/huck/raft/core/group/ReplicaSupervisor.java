@@ -95,6 +95,10 @@ final class ReplicaSupervisor {
         this.lossReport = new BackgroundStep(directory, this::wake);
     }
 
+    GroupNode.ReplicaListener listener() {
+        return node.listener();
+    }
+
     /** Starts the replicas in the given folders, without waiting for the default group to have a leader. */
     void start(List<String> names) {
         for (String name : names) {

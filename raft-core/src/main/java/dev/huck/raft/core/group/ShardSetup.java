@@ -5,12 +5,12 @@ import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Records this node's options about shards in the directory. Used on the thread for groups. */
 final class ShardSetup {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final GroupNode node;
     private final DirectoryClient directory;

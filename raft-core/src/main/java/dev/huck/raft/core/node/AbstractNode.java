@@ -28,6 +28,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.ReadinessCheck;
@@ -41,19 +42,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The part of a node's API and failure handling that is the same for every engine. An engine's subclass starts and
  * stops the node.
  */
 public abstract class AbstractNode implements Node, Gateway {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** How long a node that has run out of memory may take to stop cleanly. */
     private static final long OUT_OF_MEMORY_STOP_TIMEOUT_NANOS = 10_000_000_000L;
@@ -89,13 +90,24 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     /**
-     * Lets the node have other groups. Call before it accepts clients, and call {@link GroupHost#start} once it runs.
+     * Lets the node have other groups. Call before it accepts clients, and call {@link #startGroups} once it runs.
      *
      * @param machine creates the default group's state machine
      * @throws IOException if the folders of the replicas can't be listed
      */
     protected final void attachGroups(GroupEngine engine, Supplier<? extends Machine> machine) throws IOException {
-        groupHost.attach(new GroupNode(host(), engine, asReplica(), machine, this::fail));
+        groupHost.attach(new GroupNode(host(), engine, asReplica(), machine, this::fail, this::replicaOpened));
+    }
+
+    /** Starts the node's other groups, and the leader tasks that its options declare. */
+    protected final void startGroups() {
+        groupHost.start();
+        leaderTasks.addDeclared(host().options(), Groups.DEFAULT, Groups.DEFAULT, leaderTasks, () -> true);
+    }
+
+    private void replicaOpened(ReplicaIdentity identity, RunningReplica replica, BooleanSupplier isServing) {
+        LeaderTasks leadership = ((AbstractNode) replica.node()).leaderTasks;
+        leaderTasks.addDeclared(host().options(), identity.kind(), identity.group(), leadership, isServing);
     }
 
     /**

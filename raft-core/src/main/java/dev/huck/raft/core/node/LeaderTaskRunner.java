@@ -2,34 +2,37 @@ package dev.huck.raft.core.node;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.LeaderTask;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Starts and interrupts the runs of one {@link LeaderTask}. A supervising thread polls the node's leadership, so the
+ * Starts and interrupts the runs of one {@link LeaderTask} on one replica. {@link LeaderTasks} polls the runner, so the
  * engine's threads do nothing for tasks. Noticing a change late is safe, because the engine checks the term of each of
- * the task's writes. Thread-safe.
+ * the task's writes. One thread polls; the other methods are thread-safe.
  */
 final class LeaderTaskRunner {
     /** How long an interrupted run may take to end before a warning is logged, and before a closing node gives up. */
     static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final int MAX_RETRY_DELAY_FACTOR = 30;
 
     private final LeaderTask task;
     private final Leadership node;
     private final Duration retryDelay;
-    private final Thread supervisor;
-    private volatile @Nullable Thread worker;
+    private volatile @Nullable Run run;
     private volatile boolean isCancelled;
+    private volatile boolean hasEnded;
     /** The last term in which the task has returned. */
     private volatile long completedTerm;
+
+    /** The term of the last run, the pause after that run, and the time at which the pause ends. */
+    private long lastTerm;
+
+    private long delay;
+    private long retryAt;
 
     /** The view that a runner has of its node. Thread-safe. */
     interface Leadership {
@@ -47,7 +50,7 @@ final class LeaderTaskRunner {
     }
 
     /**
-     * Creates a runner that does nothing until {@link #start} is called.
+     * Creates a runner that does nothing until it is polled.
      *
      * @param retryDelay the pause after the first failed run
      */
@@ -55,30 +58,56 @@ final class LeaderTaskRunner {
         this.task = task;
         this.node = node;
         this.retryDelay = retryDelay;
-        this.supervisor = new Thread(this::supervise, "huck-leader-task-supervisor");
     }
 
-    void start() {
-        supervisor.setDaemon(true);
-        supervisor.start();
-    }
-
-    /** Interrupts the current run, and starts no further run. Does not wait. */
+    /** Makes the next poll interrupt the current run, and prevents further runs. */
     void cancel() {
         isCancelled = true;
-        LockSupport.unpark(supervisor);
     }
 
     /** Whether the runner has stopped, and its last run has ended. */
     boolean hasEnded() {
-        return supervisor.getState() == Thread.State.TERMINATED;
+        return hasEnded;
     }
 
-    /** Waits until the runner has ended, at most until the deadline. Returns at once if the task itself calls. */
-    void awaitEnd(long deadlineNanos) throws InterruptedException {
-        if (!Thread.currentThread().equals(worker)) {
-            TimeUnit.NANOSECONDS.timedJoin(supervisor, deadlineNanos - System.nanoTime());
+    /** Whether the calling thread runs the task. */
+    boolean isOwnThread() {
+        Run current = run;
+        return current != null && Thread.currentThread().equals(current.thread);
+    }
+
+    /** Starts or interrupts a run, if the leadership requires it. Never blocks. */
+    void poll() {
+        Run current = run;
+        if (current != null && current.thread.isAlive()) {
+            current.interruptIfOver();
+            return;
         }
+        if (current != null) {
+            run = null;
+            backOff(current);
+        }
+        if (!isActive()) {
+            hasEnded = true;
+            return;
+        }
+        // A leader's first entry follows all entries of earlier leaders.
+        long term = node.appliedTerm();
+        if (term > completedTerm && mayRunIn(term) && (term != lastTerm || System.nanoTime() - retryAt >= 0)) {
+            delay = term == lastTerm ? delay : 0;
+            lastTerm = term;
+            Run next = new Run(term);
+            run = next;
+            next.thread.start();
+        }
+    }
+
+    /** The delay doubles while runs keep failing early. */
+    private void backOff(Run ended) {
+        long maxDelay = MAX_RETRY_DELAY_FACTOR * retryDelay.toNanos();
+        long now = System.nanoTime();
+        delay = delay == 0 || now - ended.startedAt > maxDelay ? retryDelay.toNanos() : Math.min(2 * delay, maxDelay);
+        retryAt = now + delay;
     }
 
     private boolean isActive() {
@@ -89,73 +118,48 @@ final class LeaderTaskRunner {
         return isActive() && node.leaderTerm() == term;
     }
 
-    private void supervise() {
-        while (isActive()) {
-            // A leader's first entry follows all entries of earlier leaders.
-            long term = node.appliedTerm();
-            if (term > completedTerm && mayRunIn(term)) {
-                runUntilCompleted(term);
-            } else {
-                pause();
-            }
-        }
-    }
+    /** One run of the task, on its own thread. */
+    private final class Run {
+        final Thread thread;
+        final long startedAt = System.nanoTime();
+        private final long term;
+        private volatile boolean isInterrupted;
+        private long warnAt;
+        private boolean hasWarned;
 
-    /** Runs the task until it returns or the term ends. The delay doubles while runs keep failing early. */
-    private void runUntilCompleted(long term) {
-        long maxDelay = MAX_RETRY_DELAY_FACTOR * retryDelay.toNanos();
-        long delay = 0;
-        long retryAt = System.nanoTime();
-        while (term > completedTerm && mayRunIn(term)) {
-            long startedAt = System.nanoTime();
-            if (startedAt - retryAt < 0) {
-                pause();
-            } else {
-                runOnce(term);
-                long now = System.nanoTime();
-                delay = delay == 0 || now - startedAt > maxDelay ? retryDelay.toNanos() : Math.min(2 * delay, maxDelay);
-                retryAt = now + delay;
-            }
+        Run(long term) {
+            this.term = term;
+            this.thread = new Thread(this::work, "huck-leader-task-" + term);
+            thread.setDaemon(true);
         }
-    }
 
-    /** Runs the task on a new thread, interrupts the thread when the term ends, and returns when the run has ended. */
-    private void runOnce(long term) {
-        Thread thread = new Thread(() -> work(term), "huck-leader-task-" + term);
-        thread.setDaemon(true);
-        worker = thread;
-        thread.start();
-        while (thread.isAlive() && mayRunIn(term)) {
-            pause();
-        }
-        thread.interrupt();
-        long warnAt = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        boolean hasWarned = false;
-        while (thread.isAlive()) {
-            if (!hasWarned && System.nanoTime() - warnAt > 0) {
+        void interruptIfOver() {
+            if (!isInterrupted && !mayRunIn(term)) {
+                isInterrupted = true;
+                warnAt = System.nanoTime() + STOP_TIMEOUT.toNanos();
+                thread.interrupt();
+            } else if (isInterrupted && !hasWarned && System.nanoTime() - warnAt > 0) {
                 hasWarned = true;
                 LOG.warn(
                         "the leader task of term {} ignores its interruption; it can't run again until it has ended",
                         term);
             }
-            pause();
         }
-    }
 
-    private void work(long term) {
-        try (Client client = node.fencedClient(term)) {
-            task.run(client, term);
-            completedTerm = term;
-        } catch (Throwable e) {
-            if (mayRunIn(term)) {
-                LOG.error("the leader task failed in term {}, and will run again", term, e);
-            } else {
-                LOG.debug("the leader task of term {} has ended", term, e);
+        private void work() {
+            try (Client client = node.fencedClient(term)) {
+                task.run(client, term);
+                // A replica may stop serving and resume within a term. The interrupted task is not done then.
+                if (!isInterrupted) {
+                    completedTerm = term;
+                }
+            } catch (Throwable e) {
+                if (!isInterrupted && mayRunIn(term)) {
+                    LOG.error("the leader task failed in term {}, and will run again", term, e);
+                } else {
+                    LOG.debug("the leader task of term {} has ended", term, e);
+                }
             }
         }
-    }
-
-    private static void pause() {
-        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
 }

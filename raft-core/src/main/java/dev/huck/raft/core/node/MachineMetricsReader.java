@@ -2,6 +2,7 @@ package dev.huck.raft.core.node;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,11 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the state machine's metrics on its thread. At most one read waits for that thread. Thread-safe. */
 final class MachineMetricsReader {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long TIMEOUT_MILLIS = 1_000;
 
     /** The read that waits for the state machine's thread. After its timeout, its result is an empty list. */

@@ -23,6 +23,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -42,14 +43,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running node of the Raft engine. This class opens and closes the node and implements its API; the {@link RaftEventLoop}
  * does the work.
  */
 public final class RaftNode extends AbstractNode {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final NodeRecord record;
     private final ProcessResources host;
@@ -125,7 +125,7 @@ public final class RaftNode extends AbstractNode {
             }
             node.start();
             if (replica == null) {
-                node.groupHost().start();
+                node.startGroups();
             }
             return node;
         } catch (IOException e) {

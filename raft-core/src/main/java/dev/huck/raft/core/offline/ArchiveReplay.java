@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveRun;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -24,11 +25,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Computes the state at a {@link RestorePoint} from the last backup before the point and the archived log. */
 final class ArchiveReplay {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MAX_UNFLUSHED_BYTES = 4 << 20;
 
     private final ArchiveFolder archive;

@@ -14,6 +14,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a new cluster of one node with the data, the replicated time and the client sessions of a backup.
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * that a node can be started again with the same options.
  */
 public final class BackupRestorer {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String ORIGIN = "node.restored";
     private static final String BOOTSTRAP_ORIGIN = "bootstrap";
     private static final int MAX_ORIGIN_BYTES = 200;

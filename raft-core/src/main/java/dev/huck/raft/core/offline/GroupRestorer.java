@@ -16,6 +16,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
@@ -29,7 +30,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the restore of the groups that the default group's backup lists. Each group's backup is checked and stored in
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * missing.
  */
 final class GroupRestorer {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final RestoreInput input;
     private final Options options;

@@ -41,7 +41,7 @@ class CorePackageLayersTest {
     private static final List<String> ORDER = List.of(
             """
             model.cluster model.entry model.group model.message
-            platform.env platform.storage platform.memory platform.jvm platform.archive
+            platform.logging platform.env platform.storage platform.memory platform.jvm platform.archive
             consensus consensus.invariant
             engine engine.reply
             server.acl server.catalog server.session server.machine server.divergence server.queue server.pubsub

@@ -9,13 +9,17 @@ import dev.huck.raft.api.LeaderTask;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.Test;
 class LeaderTaskRunnerTest {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
+    private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor();
+    private final List<LeaderTaskRunner> runners = new ArrayList<>();
     private final FakeNode node = new FakeNode();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -60,6 +66,8 @@ class LeaderTaskRunnerTest {
     @AfterEach
     void stop() {
         node.isStopping = true;
+        runners.forEach(runner -> poller.execute(runner::poll));
+        poller.shutdown();
     }
 
     @Test
@@ -78,6 +86,21 @@ class LeaderTaskRunnerTest {
         node.leaderTerm = 3;
         node.appliedTerm = 3;
         expect("close 1", "run 3");
+    }
+
+    @Test
+    void interruptedTaskRunsAgainIfItsReplicaResumesInTheSameTerm() throws Exception {
+        start((client, term) -> {
+            events.add("run " + term);
+            while (!Thread.interrupted()) {
+                LockSupport.park();
+            }
+        });
+        expect("run 1");
+        node.leaderTerm = 0;
+        expect("close 1");
+        node.leaderTerm = 1;
+        expect("run 1");
     }
 
     @Test
@@ -109,13 +132,16 @@ class LeaderTaskRunnerTest {
         LeaderTaskRunner runner = start(this::runUntilInterrupted);
         expect("run 1");
         runner.cancel();
-        runner.awaitEnd(System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
-        assertTrue(runner.hasEnded());
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!runner.hasEnded()) {
+            assertTrue(System.nanoTime() - deadline < 0, "the runner has not ended");
+            Thread.sleep(1);
+        }
         assertEquals(List.of("close 1"), List.copyOf(events));
     }
 
     @Test
-    void waitForATaskThatIgnoresItsInterruptionEndsAtTheDeadline() throws Exception {
+    void runnerHasNotEndedWhileItsTaskIgnoresTheInterruption() throws Exception {
         Semaphore released = new Semaphore(0);
         LeaderTaskRunner runner = start((client, term) -> {
             events.add("run " + term);
@@ -123,15 +149,18 @@ class LeaderTaskRunnerTest {
         });
         expect("run 1");
         node.isStopping = true;
-        runner.awaitEnd(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(60));
+        poller.submit(runner::poll).get();
+        poller.submit(runner::poll).get();
         assertFalse(runner.hasEnded());
         released.release();
         expect("close 1");
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // polling ends with the executor
     private LeaderTaskRunner start(LeaderTask task) {
         LeaderTaskRunner runner = new LeaderTaskRunner(task, node, RETRY_DELAY);
-        runner.start();
+        poller.scheduleWithFixedDelay(runner::poll, 0, 5, TimeUnit.MILLISECONDS);
+        runners.add(runner);
         return runner;
     }
 

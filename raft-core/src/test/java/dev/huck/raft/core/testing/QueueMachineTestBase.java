@@ -91,6 +91,7 @@ public abstract class QueueMachineTestBase {
                     alarm = command.integer(0);
                     reply.ok();
                 })
+                .read("now", arity(0), (context, command, reply) -> reply.integer(context.nanos()))
                 .read("clock", arity(0), (context, command, reply) -> reply.integer(context.clock()))
                 .read(
                         "rung",

@@ -278,7 +278,7 @@ public final class TransactionCommands {
                         // If the key has just expired, this lookup makes the log record the current time first.
                         database.exists(context, same.bytes(i));
                     }
-                    watch.since(context.nanos());
+                    watch.since(context.appliedNanos());
                     reply.ok();
                 },
                 command);

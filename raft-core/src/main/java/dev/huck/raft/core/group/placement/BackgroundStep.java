@@ -1,16 +1,16 @@
 package dev.huck.raft.core.group.placement;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs at most one asynchronous step at a time. A step that fails or takes too long is left to the next attempt. Used on the
  * thread for groups.
  */
 public final class BackgroundStep {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final DirectoryClient directory;
     private final Runnable onSuccess;

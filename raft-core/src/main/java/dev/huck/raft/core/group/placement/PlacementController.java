@@ -7,20 +7,20 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates shards, carries out rebalancing and draining, spreads the leaders, and gives up groups whose creation has stalled. Acts only on the
  * default group's leader. Used on the thread for groups.
  */
 public final class PlacementController {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final DirectoryClient directory;
     private final BackgroundStep step;

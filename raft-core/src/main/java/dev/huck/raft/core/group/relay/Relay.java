@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.nio.BufferUnderflowException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +13,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one link to each node whose replicas this node's clients use, and accepts the links of other nodes. Lost frames are
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class Relay {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** The node's identity, and its way of sending frames. Thread-safe. */
     public interface Network {

@@ -4,20 +4,20 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.group.connection.GroupConnection;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the output of all groups to one client, and applies backpressure in both directions. Guarded by its {@link RouterLock},
  * unless stated otherwise.
  */
 final class ClientOutput {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientOutput.class);
+    private static final Logger LOG = EngineLogger.of(ClientOutput.class);
 
     final RouterLock lock = new RouterLock(this::afterEvents);
     final ReplyMerger merger = new ReplyMerger();

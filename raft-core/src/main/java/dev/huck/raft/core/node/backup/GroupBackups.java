@@ -9,6 +9,7 @@ import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.GroupArchive;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,14 +19,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One group's {@link LogArchiver} and {@link BackupWriter}, and their state. The two threads of {@link ScheduledBackups} call
  * {@link #archive} and {@link #writeBackupIfDue}; the other methods are thread-safe.
  */
 final class GroupBackups implements Backups {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A failed backup may have cost a snapshot, so the retries back off up to this many periods. */

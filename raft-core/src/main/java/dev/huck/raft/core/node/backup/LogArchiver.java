@@ -3,6 +3,7 @@ package dev.huck.raft.core.node.backup;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Appends the queued entries to this node's own segments, so that nodes that share a folder need no coordination. One
@@ -22,7 +22,7 @@ final class LogArchiver {
     /** No segment is appended to after this time, so that other nodes can safely delete an old segment. */
     static final Duration MAX_SEGMENT_AGE = Duration.ofHours(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MAX_SEGMENT_BYTES = 64L << 20;
 
     private final Path root;

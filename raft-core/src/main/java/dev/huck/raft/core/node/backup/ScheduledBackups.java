@@ -11,6 +11,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,14 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Archives the logs of all groups of a node on one thread, writes their backups on another, and reports their state. Only
  * these threads touch the backup folder, so a folder that fails or hangs does not affect the cluster.
  */
 public final class ScheduledBackups implements Backups {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MAX_QUEUE_BYTES = 64L << 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_CLEANUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -5,6 +5,7 @@ import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.platform.env.DiskSpace;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks the node's directory periodically. Reports once if the node uses too much disk space or too little is left,
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 public final class DiskSpaceMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** This much free space is enough on any disk; on a small disk, a tenth of its size is enough. */

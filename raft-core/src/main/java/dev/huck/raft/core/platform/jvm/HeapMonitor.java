@@ -2,10 +2,10 @@ package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects when the heap is too full for the state machine to grow. The heap is checked on demand, as memory can fill up
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * peers, and startup, which reads a snapshot and the log after it.
  */
 public final class HeapMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private static final long IDLE_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long BUSY_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.platform.jvm;
 
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -9,14 +10,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes files without stalling the log. A file system that frees a gigabyte at once delays every sync by hundreds of
  * milliseconds. So a large file loses its name at once, and is then truncated in steps on a thread of its own.
  */
 final class LargeFileDeleter {
-    private static final Logger LOG = LoggerFactory.getLogger(LargeFileDeleter.class);
+    private static final Logger LOG = EngineLogger.of(LargeFileDeleter.class);
 
     static final long LARGE_BYTES = 128L << 20;
     private static final long STEP_BYTES = 8L << 20;

@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
@@ -38,14 +39,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The production environment: threads, system clocks, a directory, and the log store and transport chosen by the
  * options.
  */
 public final class ProductionEnvironment implements NodeEnvironment {
-    private static final Logger LOG = LoggerFactory.getLogger(ProductionEnvironment.class);
+    private static final Logger LOG = EngineLogger.of(ProductionEnvironment.class);
     private static final String BAD_LOG_FOLDER = "log.bad";
     /** How long to wait for an event thread to end: enough for a slow disk, but not for a disk that hangs. */
     private static final Duration THREAD_STOP_TIMEOUT = Duration.ofSeconds(10);

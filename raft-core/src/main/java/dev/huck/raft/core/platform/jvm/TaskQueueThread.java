@@ -1,6 +1,7 @@
 package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -9,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event thread backed by its own daemon thread. Submitting a task takes no lock and wakes the thread only if it
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * allocates memory.
  */
 public final class TaskQueueThread implements EventThread {
-    private static final Logger LOG = LoggerFactory.getLogger(TaskQueueThread.class);
+    private static final Logger LOG = EngineLogger.of(TaskQueueThread.class);
 
     /** How many tasks may run before timers are checked again. */
     private static final int MAX_TASKS_PER_BATCH = 64;

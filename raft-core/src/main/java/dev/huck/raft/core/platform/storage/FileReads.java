@@ -1,15 +1,15 @@
 package dev.huck.raft.core.platform.storage;
 
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Helpers that read an exact number of bytes from a {@link Disk.File}. */
 final class FileReads {
-    private static final Logger LOG = LoggerFactory.getLogger(FileReads.class);
+    private static final Logger LOG = EngineLogger.of(FileReads.class);
     private static final int MAX_ATTEMPTS = 4;
     private static final long RETRY_DELAY_NANOS = 100_000_000;
 

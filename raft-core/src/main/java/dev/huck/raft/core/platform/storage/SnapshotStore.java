@@ -4,6 +4,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -23,7 +24,6 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's snapshots: files {@code snapshots/term-index}. Sorting by name sorts them by age.
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * syncing a file name has failed, no later sync is trusted: every later save and receive is refused, and so is a start.
  */
 public final class SnapshotStore implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final Logger LOG = EngineLogger.of(SnapshotStore.class);
     static final String FOLDER = "snapshots";
     private static final String SAVED = FOLDER + "/save.tmp";
     private static final String RECEIVED = FOLDER + "/receive.tmp";

@@ -1,15 +1,15 @@
 package dev.huck.raft.core.replica.bootstrap;
 
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The text that tells clients and health checks which nodes this bootstrapping node waits for. The text is logged when
  * it changes, and every ten minutes otherwise.
  */
 final class BootstrapStatus {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     /** Nodes that start together discover each other one by one, so changes are logged at most this often. */
     private static final long CHANGED_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 

@@ -12,6 +12,7 @@ import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile.BootstrapVote;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.BootstrapStep;
@@ -32,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Bootstraps a cluster together with other nodes that start with empty directories, as {@link BootstrapElection} decides, or
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * them. Runs only on the event-loop thread, unless stated otherwise.
  */
 public final class ClusterBootstrap {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a node that has promised waits to be contacted by the new cluster before it asks to join. */

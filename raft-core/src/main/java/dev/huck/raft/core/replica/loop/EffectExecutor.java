@@ -5,15 +5,15 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Executes the effects that the consensus core returns, such as sending messages and persisting entries. Runs only on
  * the event-loop thread.
  */
 final class EffectExecutor implements RaftEffect.Handler {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final RaftGroupComponents group;
     /** Whether this node was the leader at the last role change. */

@@ -16,6 +16,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowSyncJfrEvent;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
@@ -28,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes all durable state (identity, term and vote, and the log) in the order in which the consensus core requested
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * durable.
  */
 public final class LogWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
+    private static final Logger LOG = EngineLogger.of(LogWriter.class);
     private static final long MEDIUM_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
      * The sync interval at durability LOW. It limits how many entries are in doubt after a failed write, and tells the

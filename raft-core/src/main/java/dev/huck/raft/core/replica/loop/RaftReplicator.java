@@ -6,17 +6,17 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements the {@code Replicator} interface for Huck's own Raft engine. Other threads call it, so it answers queries
  * from the event loop's latest status view, and posts all other calls to the loop's mailbox.
  */
 final class RaftReplicator implements Replicator {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final RaftGroupComponents group;
     private final RaftEventLoop loop;

@@ -8,6 +8,7 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
@@ -16,14 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Coordinates snapshots for the event loop: takes one snapshot at a time, and reads and stores the snapshot chunks
  * exchanged with peers.
  */
 final class SnapshotCoordinator {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long MIN_CHUNK_BYTES = 4 << 10;
     private static final long CHUNKS_PER_SECOND = 4;

@@ -4,12 +4,12 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a node which already has a cluster and is started with {@code --join} belongs to the cluster that the
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * other members stays in its cluster and logs a warning. Runs only on the event-loop thread.
  */
 public final class JoinClusterIdCheck {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final PeerMessenger peers;

@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.HashMap;
@@ -31,7 +32,6 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles, on the leader, requests to add, update and remove members. A new node sends its own join request, because
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * join request. Runs only on the event-loop thread.
  */
 public final class MembershipRequestHandler {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     /** The first version of the peer protocol in which nodes confirm their requests. */
     private static final int MIN_CONFIRM_PROTOCOL = 3;
 

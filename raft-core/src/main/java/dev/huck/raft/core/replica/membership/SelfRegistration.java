@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -23,7 +24,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's entry in the cluster configuration up to date. A new node asks to join, because only the node
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * announces the current values until the entry is corrected. Runs only on the event-loop thread.
  */
 public final class SelfRegistration {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String REFUSAL_PREFIX = "ERR ";
     private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -3,20 +3,20 @@ package dev.huck.raft.core.replica.monitor;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs and reports that the state machines of members have diverged. Used only on the event-loop thread, unless stated
  * otherwise.
  */
 public final class DivergenceReporter {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final long self;
     private final PeerMessenger peers;

@@ -17,20 +17,20 @@ import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Derives metrics and node events from the events and effects that pass through the event loop, without changing them.
  * Used only on the event-loop thread, unless stated otherwise.
  */
 public final class EventLoopObserver {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final NodeEnvironment environment;
     private final NodeMetrics metrics;

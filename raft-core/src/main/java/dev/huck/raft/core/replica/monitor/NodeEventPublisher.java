@@ -6,6 +6,7 @@ import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers node events to the listener on a dedicated thread, which exists only if there is a listener. Thread-safe;
@@ -26,7 +26,7 @@ final class NodeEventPublisher {
     /** The maximum number of undelivered events, as documented in {@link NodeListener}. */
     static final int MAX_QUEUED_EVENTS = 1_024;
 
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** The number of events kept in the history, as documented in {@link dev.huck.raft.api.Node#pastEvents}. */
     private static final int MAX_PAST_EVENTS = 200;

@@ -6,16 +6,16 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs, at most once a minute, which nodes a recovering node waits for and what the operator can do. */
 public final class RecoveryProgressLogger {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     /** A recovery that ends within this time, as after a normal election, needs no warning. */
     private static final long FIRST_LOG_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 

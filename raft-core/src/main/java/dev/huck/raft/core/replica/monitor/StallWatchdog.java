@@ -4,11 +4,11 @@ import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects components that make no progress for longer than the maximum election timeout: the disk, the state machine
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * event-loop thread.
  */
 final class StallWatchdog {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** The delay before the first warning about missing entries, which gives the other nodes time to start. */
     private static final long FIRST_WARNING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);

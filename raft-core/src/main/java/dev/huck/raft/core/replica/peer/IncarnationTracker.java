@@ -5,6 +5,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the newest incarnation (start count and run id) of each member's data directory. A restored backup, a copied
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * is recognised by its address ({@link DuplicateNodeDetector}). Runs only on the event-loop thread, unless stated otherwise.
  */
 public final class IncarnationTracker {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final long self;
     private final DataDirectoryIncarnation own;

@@ -12,6 +12,7 @@ import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
@@ -28,7 +29,6 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends and receives peer messages. Knows the nodes' addresses, encodes outgoing messages as frames, decodes incoming
@@ -39,7 +39,7 @@ public final class PeerMessenger implements StateDigestChannel {
     /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
     public static final int MAX_ADDRESS_LENGTH = 300;
 
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final NodeMetrics metrics;
     private final long self;

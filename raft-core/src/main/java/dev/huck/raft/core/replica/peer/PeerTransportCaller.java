@@ -7,6 +7,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs commands such as {@code CLIENT LIST} in the other members' transports, and answers theirs. Thread-safe. */
 public final class PeerTransportCaller {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final ProcessResources host;
     private final EventThread timers;

@@ -4,16 +4,16 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The cluster-wide settings in this node's options. They take effect only if this node creates the cluster. */
 public final class LocalClusterSettings {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final Options options;
     private @Nullable Settings agreed;

@@ -4,20 +4,20 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the salvaged tail of a damaged log on the file thread, and deletes the salvaged tail once the log is complete
  * again.
  */
 public final class SalvagedTailReader {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final EventThread fileThread;
     private final Consumer<RaftEvent> events;

@@ -10,6 +10,7 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.CorruptNodeFileException;
 import dev.huck.raft.core.platform.storage.CorruptSalvagedTailException;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens and repairs the log while a node starts. If entries are damaged, the log is truncated before the first damaged
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * the next start finds the damaged log, no log, or an empty log.
  */
 public final class StartupLogRecovery implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private static final long COPY_BATCH_BYTES = 1 << 20;
 

@@ -5,11 +5,11 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a node abandon a cluster that it created and that has never had a command or a second member. The running node
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * then continues as a node without a cluster. The marker is removed last, so an interrupted start is repeated.
  */
 public final class UnusedClusterMarker {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String MARKER_FILE = "node.unused";
 
     private UnusedClusterMarker() {}

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.acl;
 
 import dev.huck.raft.api.internal.Texts;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates clients at this node: the cluster's ACL users, and any client that knows the password with which the
@@ -24,7 +24,7 @@ public final class Authenticator {
     /** The dummy hash with which an unknown user's password is compared, so that the check takes the usual time. */
     private static final List<String> DUMMY_HASHES = List.of("0".repeat(64));
 
-    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+    private static final Logger LOG = EngineLogger.of(Authenticator.class);
 
     /** The hashes of the startup password's accepted forms, the exact form first; empty without a password. */
     private final List<String> startupPasswordHashes;

@@ -172,7 +172,7 @@ final class EntryApplier {
                 calls.count(),
                 LogEntryCodec.stamp(entry.payload()),
                 LogEntryCodec.seed(entry.payload()),
-                state.readContext().nanos());
+                state.readContext().appliedNanos());
         times.pause();
         int count = 0;
         for (; next(calls); count++) {

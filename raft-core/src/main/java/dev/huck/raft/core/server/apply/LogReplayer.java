@@ -123,7 +123,7 @@ public final class LogReplayer {
                 calls.count(),
                 LogEntryCodec.stamp(entry.payload()),
                 LogEntryCodec.seed(entry.payload()),
-                state.readContext().nanos());
+                state.readContext().appliedNanos());
         for (int ordinal = 0; calls.next(); ordinal++) {
             context.moveTo(ordinal);
             try {

@@ -37,6 +37,9 @@ final class ReadExecutor {
 
     static final String REPLY_BUFFER_FULL = "BUSY too many replies are waiting for a slow command; nothing was read";
 
+    /** How far the time that a read sees may lag behind the leader's clock; see {@code ReadContext.nanos}. */
+    private static final long TIME_RESOLUTION_NANOS = 100_000_000L;
+
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
     private final Replicator replicator;
@@ -80,14 +83,15 @@ final class ReadExecutor {
      * read arrived and is committed, so the state is recent enough at every consistency level, unless the read names a
      * higher minimum index.
      */
-    void answerBefore(QueuedClientCommand write, QueuedClientCommand read, ReplySink sink, boolean atHead) {
+    void answerBefore(
+            QueuedClientCommand write, long writeNanos, QueuedClientCommand read, ReplySink sink, boolean atHead) {
         ReplyQueue replies = read.replies;
         if (read.minIndex > state.readContext().index()) {
             replies.guard().refuse(sink, notAppliedError(read.minIndex));
         } else if (!atHead && replies.maxBufferedReplyBytes() == 0) {
             replies.guard().refuse(sink, REPLY_BUFFER_FULL);
         } else {
-            state.beginRead(false);
+            state.readContext().beginBefore(writeNanos);
             runRead(read, sink, write);
             state.observer().end(false);
         }
@@ -113,13 +117,14 @@ final class ReadExecutor {
             return true;
         }
         int mark = sink.mark();
-        state.beginRead(read.consistency != Consistency.LOW && !read.hasTicked);
+        state.readContext().begin(read.consistency != Consistency.LOW && !read.hasTicked);
         runRead(read, sink, null);
-        if (state.readUsedUnloggedTime()) {
+        if (state.readContext().usedUnloggedTime() || needsNewerTime(read)) {
             sink.rewind(mark);
             read.state = OperationState.WAITING;
             read.hasTicked = true; // The tick's time will be later than the read's arrival, so one tick is enough.
-            tickScheduler.afterTick(() -> pending.markReady(List.of(read), read.index, read.term));
+            tickScheduler.afterTick(() ->
+                    pending.markReady(List.of(read), Math.max(read.index, tickScheduler.lastTickIndex()), read.term));
             return false;
         }
         if (read.consistency == Consistency.MEDIUM && read.term != 0 && !replicator.isLeaseValid(read.term)) {
@@ -132,6 +137,25 @@ final class ReadExecutor {
         }
         state.observer().end(false);
         return true;
+    }
+
+    /**
+     * Whether the read has seen a replicated time that is too old for it. A low read without a staleness bound never
+     * waits, and only starts a tick for later reads.
+     */
+    private boolean needsNewerTime(QueuedClientCommand read) {
+        if (!state.readContext().askedForTime() || read.hasTicked) {
+            return false;
+        }
+        long lag = tickScheduler.timeLag();
+        if (lag <= TIME_RESOLUTION_NANOS) {
+            return false;
+        }
+        if (read.consistency != Consistency.LOW || (read.maxStale >= 0 && lag > read.maxStale)) {
+            return true;
+        }
+        tickScheduler.tickInBackground();
+        return false;
     }
 
     private static String metricName(QueuedClientCommand read) {

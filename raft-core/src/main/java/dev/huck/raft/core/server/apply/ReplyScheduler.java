@@ -6,6 +6,7 @@ import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
@@ -21,14 +22,13 @@ import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the operations in each connection's queue in order, and flushes the replies at the end of a batch. State
  * machine thread only.
  */
 public final class ReplyScheduler {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplyScheduler.class);
+    private static final Logger LOG = EngineLogger.of(ReplyScheduler.class);
 
     /**
      * The error for an executed write whose reply was too long to buffer. The client must learn of the execution,

@@ -26,6 +26,7 @@ import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.ProgressTracker;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
@@ -73,7 +74,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine thread, which applies committed entries and answers clients in the order of each connection.
@@ -86,7 +86,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** The error for a request that can't wait until the node has started. */
     public static final String STARTING_ERROR = "LOADING this node is loading its snapshot; nothing was done";
 
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final int MAX_TASKS_PER_BATCH = 4096;
 
     private final EventThread thread;
@@ -208,7 +208,15 @@ public final class StateMachineRunner implements ReplicatedMachine {
         }
         WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
-                env, thread, inbox::post, state, executor, replicator, options.forward(), clients::openInternal);
+                env,
+                thread,
+                inbox::post,
+                state,
+                executor,
+                replicator,
+                options.forward(),
+                clients::openInternal,
+                clients::openForwarding);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         this.deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients::openForwarding);
         this.elementRestorer = new UndeliveredPopRestorer(thread, clients::openForwarding);
@@ -553,7 +561,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     /** Returns the replicated time of the last applied write. State machine thread only. */
     public long replicatedNanos() {
-        return state.readContext().nanos();
+        return state.readContext().appliedNanos();
     }
 
     /**

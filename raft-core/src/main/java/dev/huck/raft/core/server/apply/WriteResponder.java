@@ -70,7 +70,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             return false;
         }
         dispatcher.untrack(write);
-        answerEarlierOperations(write);
+        answerEarlierOperations(write, context.nanos());
         if (write.isAbandonedByClient()) {
             replyScheduler.failForDepartedClient(write);
         }
@@ -172,7 +172,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * Runs the reads that precede a write on its connection, just before the write is applied, and writes all replies
      * that are due.
      */
-    private void answerEarlierOperations(QueuedClientCommand write) {
+    private void answerEarlierOperations(QueuedClientCommand write, long writeNanos) {
         ReplyQueue replies = write.replies;
         QueuedClientCommand next;
         for (QueuedClientCommand each = replies.queue.head(); each != null && each != write; each = next) {
@@ -183,7 +183,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             if (isOpen && !needsLeaderReply(each, write)) {
                 ReplySink sink = sinkFor(each, atHead);
                 if (sink != null) {
-                    reads.answerBefore(write, each, sink, atHead);
+                    reads.answerBefore(write, writeNanos, each, sink, atHead);
                 }
                 ReplyScheduler.markDone(each);
             }

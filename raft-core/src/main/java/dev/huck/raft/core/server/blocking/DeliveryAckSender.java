@@ -6,6 +6,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
@@ -20,7 +21,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits the writes that acknowledge to the state machine that a client
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * thread only.
  */
 public final class DeliveryAckSender {
-    private static final Logger LOG = LoggerFactory.getLogger(DeliveryAckSender.class);
+    private static final Logger LOG = EngineLogger.of(DeliveryAckSender.class);
     /** Acknowledgements are collected for this long, so that they share a log entry. */
     private static final long BATCH_DELAY_NANOS = 10_000_000L;
 

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import java.util.ArrayDeque;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits the writes that {@linkplain WriteContext#ifUndelivered push back} elements popped for a client that never
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * retried safely. State machine thread only.
  */
 public final class UndeliveredPopRestorer {
-    private static final Logger LOG = LoggerFactory.getLogger(UndeliveredPopRestorer.class);
+    private static final Logger LOG = EngineLogger.of(UndeliveredPopRestorer.class);
     private static final long RETRY_NANOS = 200_000_000L;
     /**
      * The retries last at least a minute. They stop after that time, because the key may have been deleted on purpose

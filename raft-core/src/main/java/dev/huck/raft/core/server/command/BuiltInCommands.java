@@ -19,6 +19,7 @@ import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
@@ -43,14 +44,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The commands that every node answers itself, whichever state machine it runs. They are looked up before the state
  * machine's commands; names are case-insensitive.
  */
 public final class BuiltInCommands implements BuiltInCommandTable {
-    private static final Logger LOG = LoggerFactory.getLogger(BuiltInCommands.class);
+    private static final Logger LOG = EngineLogger.of(BuiltInCommands.class);
     private static final String NO_SUCH_COMMAND = "no-such-command";
     private static final Set<String> ACCEPTED_ROUTES = Set.of("WRITE", "READ", "REPLY");
 

@@ -12,6 +12,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -30,14 +31,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds the reply to {@code INFO}: the fields that clients and dashboards expect from Redis, RedisRaft's fields, and
  * the state machine's own fields.
  */
 final class InfoCommand {
-    private static final Logger LOG = LoggerFactory.getLogger(InfoCommand.class);
+    private static final Logger LOG = EngineLogger.of(InfoCommand.class);
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
     /** These sections are long, so they are shown only on request, as in Redis. */

@@ -8,6 +8,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a connection's commands in order and within the memory budget, and passes them on in batches. Connection's
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * never write at the same time.
  */
 final class CommandPipeline {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);
+    private static final Logger LOG = EngineLogger.of(CommandPipeline.class);
     /** Error messages up to this length are covered by an operation's fixed memory overhead. */
     private static final int MAX_UNCHARGED_ERROR_LENGTH = 100;
 

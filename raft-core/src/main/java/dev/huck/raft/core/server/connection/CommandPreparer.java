@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.queue.ReplyQueue;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine's {@code prepare} tasks on worker threads, and executes the command that each task returns in
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * connections. State machine thread only, unless stated otherwise.
  */
 public final class CommandPreparer {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandPreparer.class);
+    private static final Logger LOG = EngineLogger.of(CommandPreparer.class);
     private static final int THREADS = 16;
     /** A prepared command may need preparation again, up to this depth. */
     private static final int MAX_DEPTH = 16;

@@ -1,17 +1,17 @@
 package dev.huck.raft.core.server.divergence;
 
 import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning when another member's wall clock differs from this node's clock. Clock skew is safe, because
  * replicated time never goes back, but keys and timeouts expire by the leader's clock. State machine thread only.
  */
 final class ClockSkewMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(ClockSkewMonitor.class);
+    private static final Logger LOG = EngineLogger.of(ClockSkewMonitor.class);
     /** The tolerated clock skew, which is longer than the usual delay of a message. */
     private static final long MAX_SKEW_MILLIS = 2_000;
     /**

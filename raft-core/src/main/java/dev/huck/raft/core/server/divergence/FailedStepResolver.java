@@ -5,6 +5,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ApplyStep;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
@@ -22,7 +23,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides in the log whether a step that has thrown an {@link Error} is run or dropped, because the step may fail on
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>State machine thread only.
  */
 public final class FailedStepResolver {
-    private static final Logger LOG = LoggerFactory.getLogger(FailedStepResolver.class);
+    private static final Logger LOG = EngineLogger.of(FailedStepResolver.class);
 
     /** The first version of the peer protocol in which members drop steps. */
     private static final int MIN_PROTOCOL = 4;

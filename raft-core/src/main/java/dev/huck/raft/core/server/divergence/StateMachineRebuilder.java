@@ -4,13 +4,13 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes the state machine out of service when its state can't be trusted, and rebuilds it from a snapshot. A rebuild
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * machine thread only, unless stated otherwise.
  */
 public final class StateMachineRebuilder {
-    private static final Logger LOG = LoggerFactory.getLogger(StateMachineRebuilder.class);
+    private static final Logger LOG = EngineLogger.of(StateMachineRebuilder.class);
     private static final long MIN_BACK_OFF_NANOS = 100_000_000L;
     private static final long MAX_BACK_OFF_NANOS = 10_000_000_000L;
 

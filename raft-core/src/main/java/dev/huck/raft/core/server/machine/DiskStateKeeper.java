@@ -4,6 +4,7 @@ import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commits, reloads and replaces a {@link DiskState}.
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Used by the thread that opens the node, and then by the state machine thread.
  */
 public final class DiskStateKeeper {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final CommitPoint NO_STATE = CommitPoint.of(0, new byte[0]);
     /** Bounds the open transaction. */
     private static final long MAX_UNCOMMITTED_BYTES = 4 << 20;

@@ -5,18 +5,18 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits the writes that the state machine {@linkplain ReadContext#propose proposes} while it serves reads. State
  * machine thread only, unless stated otherwise.
  */
 public final class ProposedWriteSender {
-    private static final Logger LOG = LoggerFactory.getLogger(ProposedWriteSender.class);
+    private static final Logger LOG = EngineLogger.of(ProposedWriteSender.class);
 
     private final EventThread thread;
     private final ReplicatedState state;

@@ -7,6 +7,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -21,14 +22,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the current state machine instance, the replicated client state, the applied log position, and whether the
  * state can be trusted. State machine thread only, unless stated otherwise.
  */
 public final class ReplicatedState implements CurrentStateMachineHolder {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
+    private static final Logger LOG = EngineLogger.of(ReplicatedState.class);
     /** The old state is released before a snapshot of this size is restored, as the heap may not hold both states. */
     private static final long LARGE_SNAPSHOT_BYTES = 8L << 20;
 
@@ -50,78 +50,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private Configuration configuration = Configuration.EMPTY;
     private ReplicatedClientState clients = new ReplicatedClientState();
     private final StateDigest digest = new StateDigest();
-
-    /**
-     * The context of a read: the log position and time after the last applied command, which may be in the middle of an
-     * entry.
-     */
-    private static final class CurrentReadContext implements ReadContext {
-        private final LongSupplier leaderClock;
-        private final LongSupplier ownClock;
-        private final ExecutionObserver observer = new ExecutionObserver();
-        private boolean isNoTouch;
-        private long index;
-        private long nanos;
-        private boolean live;
-        /** The leader's clock for the current read; -1 until the read asks for it, which few reads do. */
-        private long leaderTime;
-
-        private boolean usedUnloggedTime;
-        private BiConsumer<Duration, Supplier<Command>> proposals = (delay, write) -> {};
-
-        CurrentReadContext(LongSupplier leaderClock, LongSupplier ownClock) {
-            this.leaderClock = leaderClock;
-            this.ownClock = ownClock;
-        }
-
-        @Override
-        public long index() {
-            return index;
-        }
-
-        @Override
-        public long nanos() {
-            return nanos;
-        }
-
-        @Override
-        public long clock() {
-            long now = leaderTime();
-            return Math.max(now == 0 ? ownClock.getAsLong() : now, nanos);
-        }
-
-        private long leaderTime() {
-            if (leaderTime < 0) {
-                leaderTime = leaderClock.getAsLong();
-            }
-            return leaderTime;
-        }
-
-        @Override
-        public boolean isPast(long time) {
-            if (time <= nanos) {
-                return true;
-            }
-            boolean past = live && time <= leaderTime();
-            usedUnloggedTime |= past;
-            return past;
-        }
-
-        @Override
-        public void propose(Duration delay, Supplier<Command> write) {
-            proposals.accept(delay, write);
-        }
-
-        @Override
-        public void countLookup(boolean isHit) {
-            observer.lookedUp(isHit);
-        }
-
-        @Override
-        public boolean isNoTouch() {
-            return isNoTouch;
-        }
-    }
 
     /**
      * Creates the state with an empty state machine.
@@ -241,33 +169,13 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return digest;
     }
 
-    public ReadContext readContext() {
+    public CurrentReadContext readContext() {
         return readPoint;
-    }
-
-    /**
-     * Resets the read context for the next read.
-     *
-     * @param live true if the leader's clock decides whether a time has passed; false if only replicated time decides
-     */
-    public void beginRead(boolean live) {
-        readPoint.live = live;
-        readPoint.leaderTime = -1;
-        readPoint.usedUnloggedTime = false;
-    }
-
-    /**
-     * Whether the last read relied on a time that is not in the log yet. Such a read must run again after a tick has
-     * logged that time.
-     */
-    public boolean readUsedUnloggedTime() {
-        return readPoint.usedUnloggedTime;
     }
 
     /** Records that a command of the entry after {@link #index} has run. */
     public void commandApplied(long ofIndex, long nanos) {
-        readPoint.index = ofIndex;
-        readPoint.nanos = nanos;
+        readPoint.moveTo(ofIndex, nanos);
     }
 
     /**

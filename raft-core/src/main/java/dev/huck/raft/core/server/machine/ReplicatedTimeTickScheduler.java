@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -34,7 +35,9 @@ public final class ReplicatedTimeTickScheduler {
     private final Replicator replicator;
     private final boolean isForwarding;
     private final Supplier<InternalClient> clients;
+    private final Supplier<InternalClient> forwardingClients;
     private @Nullable InternalClient client;
+    private @Nullable InternalClient forwardingClient;
     /** The reads that wait for the tick in flight, and the reads that arrived after that tick was sent. */
     private List<Runnable> readers = new ArrayList<>();
 
@@ -50,6 +53,14 @@ public final class ReplicatedTimeTickScheduler {
     private long droppedTickIndex;
 
     private long droppedTickAt;
+    /** The index of this node's last successful tick. */
+    private long lastTickIndex;
+    /** The wall clock when that tick was sent; 0 once it has been compared with the tick's time. */
+    private long lastTickSentAt;
+    /** How far this node's wall clock was ahead of the leader's at that tick. */
+    private long clockSkew;
+    /** The monotonic time at which the last tick that no read waits for was sent; null before the first. */
+    private @Nullable Long backgroundTickAt;
 
     /**
      * Creates a scheduler with no tick scheduled.
@@ -59,6 +70,7 @@ public final class ReplicatedTimeTickScheduler {
      * @param executor counts the dropped ticks
      * @param isForwarding whether this node accepts writes while it is a follower
      * @param clients opens a client for internal commands
+     * @param forwardingClients opens such a client that reaches the leader even if this node redirects its clients
      */
     public ReplicatedTimeTickScheduler(
             NodeEnvironment environment,
@@ -68,7 +80,9 @@ public final class ReplicatedTimeTickScheduler {
             WriteExecutor executor,
             Replicator replicator,
             boolean isForwarding,
-            Supplier<InternalClient> clients) {
+            Supplier<InternalClient> clients,
+            Supplier<InternalClient> forwardingClients) {
+        this.forwardingClients = forwardingClients;
         this.isForwarding = isForwarding;
         this.environment = environment;
         this.thread = thread;
@@ -92,12 +106,40 @@ public final class ReplicatedTimeTickScheduler {
                 : 0;
     }
 
-    /** Writes or schedules the next tick, after the state has changed. */
-    public void scheduleNextTick() {
-        if (state.readContext().nanos() != lastReplicatedTime) {
-            lastReplicatedTime = state.readContext().nanos();
+    /**
+     * Estimates how far replicated time lags behind the leader's clock. The estimate discounts the skew of this node's
+     * clock, because a follower whose clock is ahead would otherwise write a tick for every read.
+     *
+     * @return nanoseconds; 0 while this node can't submit a tick
+     */
+    public long timeLag() {
+        if (!(replicator.isLeader() || isForwarding || replicator.canForward()) || !state.allSupportBlocking()) {
+            return 0;
+        }
+        observeReplicatedTime();
+        long wall = environment.wallNanos() - (replicator.isLeader() ? 0 : clockSkew);
+        return Math.max(wall - lastReplicatedTime, environment.nanoTime() - lastChangedAt);
+    }
+
+    /** Returns the index of this node's last successful tick, which a follower may not have applied yet. */
+    public long lastTickIndex() {
+        return lastTickIndex;
+    }
+
+    private void observeReplicatedTime() {
+        if (state.readContext().appliedNanos() != lastReplicatedTime) {
+            lastReplicatedTime = state.readContext().appliedNanos();
             lastChangedAt = environment.nanoTime();
         }
+        if (lastTickSentAt != 0 && state.index() >= lastTickIndex) {
+            clockSkew = Math.max(0, lastTickSentAt - lastReplicatedTime);
+            lastTickSentAt = 0;
+        }
+    }
+
+    /** Writes or schedules the next tick, after the state has changed. */
+    public void scheduleNextTick() {
+        observeReplicatedTime();
         recordDroppedTick();
         if (!isTickInFlight && !nextReaders.isEmpty()) {
             tick(); // These reads have waited for the back-off.
@@ -154,6 +196,16 @@ public final class ReplicatedTimeTickScheduler {
         }
     }
 
+    /** Writes a tick that no read waits for, unless a tick is on its way or was tried a moment ago. */
+    public void tickInBackground() {
+        long now = environment.nanoTime();
+        boolean isRecent = backgroundTickAt != null && now - backgroundTickAt < RETRY_NANOS;
+        if (!isTickInFlight && !isRecent && state.index() >= lastTickIndex) {
+            backgroundTickAt = now;
+            tick();
+        }
+    }
+
     private void recordDroppedTick() {
         if (executor.lastDroppedTickIndex() != droppedTickIndex) {
             droppedTickIndex = executor.lastDroppedTickIndex();
@@ -187,13 +239,20 @@ public final class ReplicatedTimeTickScheduler {
         isTickInFlight = true;
         readers = nextReaders;
         nextReaders = new ArrayList<>();
-        client().write(InternalLogCommands.TICK)
-                .whenComplete((answer, none) -> inbox.accept(() -> onTickCompleted(
-                        answer.result().isError() || answer.result().asLong() == 0)));
+        long sentAt = environment.wallNanos();
+        InternalClient sender = isForwarding || replicator.isLeader() ? client() : forwardingClient();
+        sender.write(InternalLogCommands.TICK)
+                .whenComplete(
+                        (answer, none) -> inbox.accept(() -> onTickCompleted(answer, sender.lastIndex(), sentAt)));
     }
 
-    private void onTickCompleted(boolean failed) {
+    private void onTickCompleted(Answer answer, long index, long sentAt) {
         isTickInFlight = false;
+        boolean failed = answer.result().isError() || answer.result().asLong() == 0;
+        if (!answer.result().isError()) {
+            lastTickIndex = index;
+            lastTickSentAt = sentAt;
+        }
         readers.forEach(Runnable::run);
         readers = List.of();
         if (!nextReaders.isEmpty()) {
@@ -219,6 +278,15 @@ public final class ReplicatedTimeTickScheduler {
         if (open == null || open.isClosed()) {
             open = clients.get();
             client = open;
+        }
+        return open;
+    }
+
+    private InternalClient forwardingClient() {
+        InternalClient open = forwardingClient;
+        if (open == null || open.isClosed()) {
+            open = forwardingClients.get();
+            forwardingClient = open;
         }
         return open;
     }

@@ -7,6 +7,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -19,14 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Captures a snapshot on the state machine thread, and writes the snapshot to disk on another thread, because writing
  * may take long.
  */
 public final class SnapshotTaker {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
+    private static final Logger LOG = EngineLogger.of(SnapshotTaker.class);
 
     private final ReplicatedState state;
     private final SnapshotStore files;

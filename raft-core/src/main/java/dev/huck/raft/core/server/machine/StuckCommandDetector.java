@@ -1,16 +1,16 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the position of a committed command that does not finish. Such a command stalls every node, and stalls them
  * again after a restart, so the operator needs its position to remove it.
  */
 public final class StuckCommandDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(StuckCommandDetector.class);
+    private static final Logger LOG = EngineLogger.of(StuckCommandDetector.class);
 
     /** The time without progress after which a thread counts as stuck. */
     public static final long STUCK_AFTER_SECONDS = 10;

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.pubsub;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.SubscriptionKey;
@@ -22,14 +23,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The registry of this node's pub/sub subscribers and {@code MONITOR} clients. Published messages are in the log, so
  * all nodes deliver them in the same order. State machine thread only.
  */
 public final class SubscriptionRegistry implements SubscriberCounts {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /**
      * The master name by which Redis Sentinel clients ask for this cluster's leader. It is the name in Sentinel's

@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.reply.OutputRecorder;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,14 +19,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the unanswered operations of one connection, and sends their replies. State machine thread only, unless stated
  * otherwise.
  */
 public final class ReplyQueue {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplyQueue.class);
+    private static final Logger LOG = EngineLogger.of(ReplyQueue.class);
     /**
      * Replies are flushed before the end of a batch once they exceed this many bytes, because no other limit counts
      * unflushed replies.

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.cluster;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +65,7 @@ public final class TestCluster
     private final Supplier<? extends Machine> machine;
     private Consumer<Options.Builder> change = nothing -> {};
     private final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
+    private final List<Consumer<Options.Builder>> leaderTasks = new ArrayList<>();
     private final List<Options> options = new ArrayList<>();
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     /** Null while the cluster is not started. */
@@ -114,6 +117,21 @@ public final class TestCluster
     }
 
     /**
+     * Adds a task for each group of a kind, on all nodes; see {@link Options.Builder#whileLeader}.
+     *
+     * @param kind a {@linkplain #kind registered kind}, or {@code default}
+     * @param tasks gets the name of a group, and returns its task
+     * @return this cluster
+     */
+    public TestCluster whileLeader(String kind, Function<String, LeaderTask> tasks) {
+        if (folder != null) {
+            throw new IllegalStateException("add the task of the kind '" + kind + "' before the cluster starts");
+        }
+        leaderTasks.add(each -> each.whileLeader(kind, tasks));
+        return this;
+    }
+
+    /**
      * Starts the cluster, and waits until all nodes are voters.
      *
      * @return this cluster
@@ -132,6 +150,7 @@ public final class TestCluster
                     .electionTimeoutMin(Duration.ofMillis(800))
                     .electionTimeoutMax(Duration.ofMillis(1600));
             kinds.forEach(each::kind);
+            leaderTasks.forEach(task -> task.accept(each));
             change.accept(each);
             each.address("127.0.0.1:" + Ports.free()).directory(directory(number));
             if (number > 0) {

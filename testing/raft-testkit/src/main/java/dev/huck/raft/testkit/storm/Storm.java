@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.storm;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.UserStateMachineSimSetup;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
@@ -229,7 +230,8 @@ public final class Storm {
      */
     public void run() {
         for (long seed = first; seed < first + count; seed++) {
-            String violation = run(seed, null).violation();
+            long current = seed;
+            String violation = EngineLogger.muted(() -> run(current, null)).violation();
             if (violation != null) {
                 throw new StormFailure(
                         seed,
