@@ -1,13 +1,11 @@
 package dev.huck.engine.ratis;
 
 import java.util.stream.StreamSupport;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -18,33 +16,24 @@ import org.jspecify.annotations.Nullable;
  * a marker. This appender asks for a snapshot with data, and sends only heartbeats until that snapshot exists.
  */
 final class DiskStateLogAppender extends RatisLogAppender {
-    private final OnDemandSnapshots snapshots;
-    private volatile boolean isAwaitingSnapshot;
-
     DiskStateLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
-        this.snapshots = ((RatisStateMachineAdapter) server.getStateMachine()).onDemandSnapshots();
     }
 
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         FollowerInfo follower = getFollower();
         // Otherwise each attempt to join begins with a snapshot, even if the log has all that the follower lacks. In
-        // other
-        // groups a join must begin with the latest snapshot, if any: see ReplicaMembershipChanger.
+        // other groups a join must begin with the latest snapshot, if any: see ReplicaMembershipChanger.
         if (ReplicaIdentityFile.isDefaultGroup(getServer().getMemberId().getGroupId())
                 || getServer().getStateMachine().getLatestSnapshot() == null) {
             follower.setAttemptedToInstallSnapshot();
         }
-        boolean needsSnapshot = shouldInstallSnapshot(true);
-        boolean responds = follower.getLastRpcResponseTime().elapsedTimeMs()
-                < getServer().properties().maxRpcTimeoutMs();
-        if (responds && !needsSnapshot) {
-            snapshots.onReplicating(follower, getRaftLog().getLastCommittedIndex());
+        boolean needsSnapshot = mustBeginWithSnapshot() || shouldInstallSnapshot(true);
+        if (responds() && !needsSnapshot) {
+            snapshots().onReplicating(follower, getRaftLog().getLastCommittedIndex());
         }
-        SnapshotInfo snapshot = responds && needsSnapshot ? snapshots.snapshotFor(follower) : null;
-        isAwaitingSnapshot = needsSnapshot && snapshot == null;
-        return snapshot;
+        return awaitSnapshot(needsSnapshot);
     }
 
     /**
@@ -71,19 +60,5 @@ final class DiskStateLogAppender extends RatisLogAppender {
                 .setSnapshotChunk(request.getSnapshotChunk().toBuilder()
                         .setFileChunks(0, chunk.toBuilder().setData(data)))
                 .build();
-    }
-
-    @Override
-    public boolean hasAppendEntries() {
-        return !isAwaitingSnapshot && super.hasAppendEntries();
-    }
-
-    @Override
-    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
-            throws RaftLogIOException {
-        if (isAwaitingSnapshot) {
-            return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
-        }
-        return super.newAppendEntriesRequest(callId, heartbeat);
     }
 }

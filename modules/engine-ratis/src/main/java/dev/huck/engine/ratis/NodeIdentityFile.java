@@ -148,6 +148,10 @@ final class NodeIdentityFile implements GroupIdentity {
         write();
     }
 
+    synchronized boolean hasGroups() {
+        return hasGroups;
+    }
+
     /** Records that the cluster has groups. The record is durable on return. */
     synchronized void markGroupsInUse() throws IOException {
         if (!hasGroups) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a state on disk out when a follower needs a snapshot, and postpones the next marker until that follower has
- * caught up, because a marker lets Ratis purge the entries after the snapshot. Thread-safe.
+ * caught up, because a marker lets Ratis purge the entries after the snapshot. Also replaces a snapshot of an older version
+ * than the one in use, which the follower may no longer support. Thread-safe.
  */
 final class OnDemandSnapshots {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -28,11 +29,20 @@ final class OnDemandSnapshots {
     private final SnapshotStore files;
     private final RatisSnapshotStorage storage;
     private final SnapshotScheduler scheduler;
+    private final RatisAgreedConfiguration agreed;
+    private final boolean isOnDisk;
     private final Map<RaftPeerId, FollowerInfo> catchingUp = new ConcurrentHashMap<>();
     private CompletableFuture<Long> request = CompletableFuture.completedFuture(0L);
     private long requestedAt;
 
-    OnDemandSnapshots(Options options, SnapshotStore files, RatisSnapshotStorage storage, ReplicatedMachine machine) {
+    OnDemandSnapshots(
+            Options options,
+            SnapshotStore files,
+            RatisSnapshotStorage storage,
+            ReplicatedMachine machine,
+            RatisAgreedConfiguration agreed) {
+        this.agreed = agreed;
+        this.isOnDisk = machine.isOnDisk();
         this.options = options;
         this.files = files;
         this.storage = storage;
@@ -54,10 +64,20 @@ final class OnDemandSnapshots {
         return Math.max(usual, MAX_LOG_PER_SNAPSHOT * snapshotBytes);
     }
 
-    /** Returns a snapshot with data that the log continues; null until such a snapshot has been written. */
+    /** Whether the log may begin with entries of an older version than the one in use. */
+    boolean mayLogBeginWithOlderVersion() {
+        return agreed.hasVersionRisen() || (agreed.configuration().machine() > 1 && files.newest() != null);
+    }
+
+    /** Returns a snapshot with data of the version in use that the log continues; null until one has been written. */
     synchronized @Nullable SnapshotInfo snapshotFor(FollowerInfo follower) {
-        catchingUp.put(follower.getId(), follower);
-        SnapshotInfo newest = scheduler.isSavingMarker() ? null : storage.getLatestSnapshot();
+        if (isOnDisk) {
+            catchingUp.put(follower.getId(), follower);
+        }
+        SnapshotStore.SnapshotInfo saved = files.newest();
+        boolean isOutdated = saved == null
+                || saved.configuration().machine() < agreed.configuration().machine();
+        SnapshotInfo newest = isOutdated || scheduler.isSavingMarker() ? null : storage.getLatestSnapshot();
         if (newest != null && !newest.getFiles().isEmpty()) {
             return newest;
         }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.Transport;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -15,14 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transport answers commands about this node's clients
  * @param frames receives the relay's frames
+ * @param versions returns this node's report for a version in use
  */
-record PeerRequestHandler(Transport transport, Consumer<byte[]> frames) {
-    /** The answer to {@link #supportsGroups}. Older builds answer with an error. */
-    static final String SUPPORTED = "supported";
-
+record PeerRequestHandler(Transport transport, Consumer<byte[]> frames, IntFunction<VersionReport> versions) {
     private static final byte COMMAND = 0;
     private static final byte FRAME = 1;
-    private static final byte SUPPORTS_GROUPS = 2;
+    /** Without an argument, this is the third release's question whether a node supports groups. */
+    private static final byte VERSIONS = 2;
 
     /** Returns a request for another member's transport. */
     static Message command(Command command) {
@@ -35,8 +35,18 @@ record PeerRequestHandler(Transport transport, Consumer<byte[]> frames) {
         return Message.valueOf(ByteString.copyFrom(new byte[] {FRAME}).concat(UnsafeByteOperations.unsafeWrap(frame)));
     }
 
-    static Message supportsGroups() {
-        return Message.valueOf(ByteString.copyFrom(new byte[] {SUPPORTS_GROUPS}));
+    /** Returns a request for a {@link VersionReport}. Builds without groups answer with an error. */
+    static Message versions(int inUse) {
+        return Message.valueOf(ByteString.copyFrom(ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(VERSIONS)
+                .putInt(inUse)
+                .flip()));
+    }
+
+    private VersionReport report(ByteString argument) {
+        return argument.isEmpty()
+                ? new VersionReport(null, 0)
+                : versions.apply(argument.asReadOnlyByteBuffer().getInt());
     }
 
     /** Returns the answer; null if the message is of another kind. */
@@ -51,7 +61,7 @@ record PeerRequestHandler(Transport transport, Consumer<byte[]> frames) {
                 frames.accept(bytes.substring(1).toByteArray());
                 yield Message.EMPTY;
             }
-            case SUPPORTS_GROUPS -> Message.valueOf(SUPPORTED);
+            case VERSIONS -> Message.valueOf(report(bytes.substring(1)).encode());
             default -> null;
         };
     }

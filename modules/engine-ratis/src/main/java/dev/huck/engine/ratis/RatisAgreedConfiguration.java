@@ -1,19 +1,24 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's configuration in the form that the state machine expects. Ratis's configuration holds only the members,
- * so after each change the leader writes a log entry with the remaining settings.
+ * so the leader writes log entries with the settings, the members' versions and the version in use.
  */
 final class RatisAgreedConfiguration {
     private final Options options;
@@ -22,6 +27,11 @@ final class RatisAgreedConfiguration {
 
     /** The configuration as of the newest entry that was passed to the state machine. */
     private volatile Configuration configuration;
+
+    /** The version that the log's last configuration had at the start; 0 if there was none. */
+    private volatile int versionAtStart;
+
+    private volatile boolean hasVersionRisen;
 
     RatisAgreedConfiguration(Options options, long self, VersionRange machine, Configuration configuration) {
         this.options = options;
@@ -42,26 +52,82 @@ final class RatisAgreedConfiguration {
     }
 
     void onCommitted(Configuration newer) {
+        if (!configuration.members().isEmpty() && newer.machine() > configuration.machine()) {
+            hasVersionRisen = true;
+        }
         configuration = newer;
+    }
+
+    /** Whether the version in use has risen since the snapshot from which this node started. */
+    boolean hasVersionRisen() {
+        return hasVersionRisen;
+    }
+
+    /** Returns the version in use, also while the log is being replayed; 0 if this node has no configuration yet. */
+    int versionInUse() {
+        Configuration known = configuration;
+        return Math.max(versionAtStart, known.members().isEmpty() ? 0 : known.machine());
+    }
+
+    /** Returns this node's versions, in a cluster that uses the given version of the state machine's commands. */
+    VersionReport report(int inUse) {
+        return new VersionReport(supported(inUse), versionInUse());
+    }
+
+    private SupportedVersions supported(int inUse) {
+        return SupportedVersions.of(options.protocolMax(), machine, inUse);
+    }
+
+    /**
+     * Refuses to start with a state machine that does not support the version in use.
+     *
+     * @param logged the last configuration in the log after the snapshot; null if there is none
+     */
+    void requireSupportAtStart(@Nullable Configuration logged) {
+        versionAtStart = logged == null ? 0 : logged.machine();
+        Configuration latest = logged == null ? configuration : logged;
+        if (!latest.members().isEmpty() && !machine.contains(latest.machine())) {
+            String known =
+                    latest.machine() > machine.newest() ? "up to " + machine.newest() : "from " + machine.oldest();
+            throw new HuckException.StartFailed(
+                    "ERR the cluster uses version " + latest.machine()
+                            + " of the machine's commands, and this build knows them " + known
+                            + ": start it with the build that the others run",
+                    null);
+        }
     }
 
     /**
      * Returns the configuration that the leader must write to the log; equal to the current configuration if nothing
-     * has changed.
+     * has changed. The version in use rises only if all members have just reported, because a leader of an earlier
+     * release records its own versions for every member.
+     *
+     * @param reports the other members' latest answers, by store id
+     * @param isChanging whether a node that is not among the members is joining or leaving
      */
-    Configuration nextConfiguration(RaftConfiguration members) {
+    Configuration nextConfiguration(RaftConfiguration peers, Map<Long, VersionReport> reports, boolean isChanging) {
         Configuration before = configuration;
         boolean first = before.members().isEmpty();
-        // The protocol and the state machine's command version rise only when a backup is restored, because no node
-        // knows which versions the other members support.
-        return new Configuration(
-                before.index(),
-                members(members),
-                first ? LocalClusterSettings.of(options) : before.settings(),
-                first ? machine.newest() : before.machine());
+        int inUse = first ? supported(machine.oldest()).machineMax() : before.machine();
+        boolean mayRaise = !isChanging;
+        List<Member> members = new ArrayList<>();
+        for (Member member : members(peers)) {
+            VersionReport report = member.storeId() == self ? report(inUse) : reports.get(member.storeId());
+            SupportedVersions versions = report == null ? null : report.supported();
+            if (versions == null) {
+                mayRaise = false;
+                versions = report == null
+                        ? member.versions()
+                        : assumed(Math.min(member.versions().protocolMax(), GroupDirectory.MIN_PROTOCOL), inUse);
+            }
+            members.add(member.at(member.address(), versions));
+        }
+        Configuration next = new Configuration(
+                before.index(), members, first ? LocalClusterSettings.of(options) : before.settings(), inUse);
+        return mayRaise ? next.withRaisedMachineVersion() : next;
     }
 
-    /** Converts the peers of Ratis's configuration to Huck's members. */
+    /** Converts the peers of Ratis's configuration to Huck's members, with the versions that the log records. */
     List<Member> members(RaftConfiguration of) {
         List<Member> members = new ArrayList<>();
         of.getCurrentPeers(RaftPeerRole.FOLLOWER).forEach(peer -> members.add(member(peer, Member.VotingStatus.VOTER)));
@@ -73,8 +139,20 @@ final class RatisAgreedConfiguration {
     private Member member(RaftPeer peer, Member.VotingStatus part) {
         RatisMemberId name = RatisMemberId.of(peer.getId());
         Configuration agreed = configuration;
-        int protocol = agreed.members().isEmpty() ? 0 : agreed.protocol();
-        return new Member(
-                name.store(), name.id(), name.address(), part, Member.SupportedVersions.of(protocol, machine));
+        Member recorded = agreed.member(name.store());
+        SupportedVersions versions;
+        if (recorded != null) {
+            versions = recorded.versions();
+        } else if (name.store() == self || agreed.members().isEmpty()) {
+            versions = supported(agreed.machine());
+        } else {
+            versions = assumed(agreed.protocol(), agreed.machine());
+        }
+        return new Member(name.store(), name.id(), name.address(), part, versions);
+    }
+
+    /** Returns the versions of a member that has not reported any. */
+    private static SupportedVersions assumed(int protocol, int inUse) {
+        return new SupportedVersions(1, protocol, inUse, inUse);
     }
 }

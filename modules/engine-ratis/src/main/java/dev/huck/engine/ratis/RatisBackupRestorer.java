@@ -3,8 +3,6 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.offline.BackupSource;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -16,7 +14,6 @@ import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,17 +37,10 @@ final class RatisBackupRestorer {
         try (Disk.File file = source.open()) {
             BackupFile backup = source.check(file);
             SnapshotInfo info = backup.info();
-            Machine machine = machines.getEmpty();
-            source.loadIntoMachine(backup, machine);
-            // A restore is the only time at which all members are known to support newer versions.
-            Configuration old = info.configuration();
-            int version = Math.max(old.machine(), machine.versions().newest());
-            List<Member> members = old.members().stream()
-                    .map(member -> member.at(member.address(), Member.SupportedVersions.of(0, machine.versions())))
-                    .toList();
+            source.loadIntoMachine(backup, machines.getEmpty());
             to.save(
                     new LogPosition(info.position().index(), 0),
-                    new Configuration(old.index(), members, old.settings(), version),
+                    info.configuration(),
                     info.stamp(),
                     info.digest(),
                     out -> backup.read(in -> copy(in, out)));

@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -342,11 +343,16 @@ final class RatisDivision {
 
     /** Sends a request to another member's state machine adapter, and returns the answer. */
     CompletableFuture<String> ask(RaftPeer member, Message request) {
-        return staleRead(member, request, 0)
+        return staleRead(member, request, RaftLog.INVALID_LOG_INDEX)
                 .thenCompose(reply -> reply.isSuccess()
                         ? CompletableFuture.completedFuture(
                                 reply.getMessage().getContent().toStringUtf8())
                         : CompletableFuture.failedFuture(new IOException("not answered", reply.getException())));
+    }
+
+    /** Asks another node for its versions. It need not be a member yet, but must have a division of this group. */
+    CompletableFuture<VersionReport> askVersions(RatisMemberId node, int inUse) {
+        return ask(node.peer(false), PeerRequestHandler.versions(inUse)).thenApply(VersionReport::parse);
     }
 
     /** Finds out whether another member responds. Ratis itself refuses this read, so every build of Huck answers. */

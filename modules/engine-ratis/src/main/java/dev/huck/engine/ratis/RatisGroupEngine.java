@@ -7,6 +7,8 @@ import dev.huck.raft.core.group.GroupEngine;
 import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +50,7 @@ final class RatisGroupEngine implements GroupEngine {
         return (int) Math.max(0, Math.min(MAX_REPLICAS_PER_NODE, buffers - 1));
     }
 
-    /** Asks the other nodes before the first group is created, because a cluster's protocol version never rises. */
+    /** Asks the other nodes before the first group is created, because a leader of an earlier release does not record their versions. */
     @Override
     public CompletionStage<Void> requireSupport() {
         if (groups.directory().isInUse()) {
@@ -67,18 +69,21 @@ final class RatisGroupEngine implements GroupEngine {
                     }
                     if (!older.isEmpty()) {
                         throw new HuckException.Rejected("ERR the first group needs all nodes to be up, and to run a"
-                                + " version of Huck with groups: start or update " + String.join(", ", older));
+                                + " version of Huck with groups: start or update " + String.join(", ", older)
+                                + ", and omit --protocol-max");
                     }
                 });
     }
 
     private CompletableFuture<List<String>> idUnlessSupported(RaftPeer member) {
         RatisMemberId name = RatisMemberId.of(member.getId());
-        return name.equals(identity.name())
-                ? CompletableFuture.completedFuture(List.of())
-                : home.ask(member, PeerRequestHandler.supportsGroups())
-                        .handle((answer, failure) ->
-                                PeerRequestHandler.SUPPORTED.equals(answer) ? List.of() : List.of(name.id()));
+        return home.askVersions(name, 1)
+                .handle((report, failure) -> failure == null && hasGroups(report) ? List.of() : List.of(name.id()));
+    }
+
+    private static boolean hasGroups(VersionReport report) {
+        SupportedVersions versions = report.supported();
+        return versions == null || versions.protocolMax() >= GroupDirectory.MIN_PROTOCOL;
     }
 
     @Override

@@ -1,13 +1,20 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.jspecify.annotations.Nullable;
 
 /** Checks at startup that Ratis's log continues the state. Ratis itself would start with a gap, and never recover. */
 final class RatisLogRecovery {
@@ -38,6 +45,22 @@ final class RatisLogRecovery {
         }
     }
 
+    /** Returns the last of Huck's configurations that the log holds after the state; null if there is none. */
+    static @Nullable Configuration lastConfiguration(RaftStorage storage, RaftProperties properties, long stateIndex)
+            throws IOException {
+        AtomicReference<Configuration> last = new AtomicReference<>();
+        for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
+            read(segment, storage, properties, stored -> {
+                LogEntry entry =
+                        RatisStateMachineAdapter.toHuckEntry(stored, RatisStateMachineAdapter.envelope(stored));
+                if (entry.index() > stateIndex && LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
+                    last.set(LogEntryCodec.configuration(entry.index(), entry.payload()));
+                }
+            });
+        }
+        return last.get();
+    }
+
     /** A segment is named {@code log_first-last} or {@code log_inprogress_first}, and Ratis counts from 0. */
     private static long entriesBefore(LogSegmentPath segment) {
         return Long.parseLong(segment.getPath().getFileName().toString().replaceAll("\\D+(\\d+).*", "$1"));
@@ -46,16 +69,19 @@ final class RatisLogRecovery {
     private static boolean endsBefore(long index, LogSegmentPath last, RaftStorage storage, RaftProperties properties)
             throws IOException {
         long before = entriesBefore(last);
-        if (before >= index) {
-            return false;
-        }
-        int entries = LogSegment.readSegmentFile(
-                last.getPath().toFile(),
-                last.getStartEnd(),
+        return before < index && before + read(last, storage, properties, entry -> {}) < index;
+    }
+
+    /** Passes a segment's entries to the consumer, and returns their number. */
+    private static int read(
+            LogSegmentPath segment, RaftStorage storage, RaftProperties properties, Consumer<LogEntryProto> entries)
+            throws IOException {
+        return LogSegment.readSegmentFile(
+                segment.getPath().toFile(),
+                segment.getStartEnd(),
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties),
                 storage.getLogCorruptionPolicy(),
                 null,
-                entry -> {});
-        return before + entries < index;
+                entry -> entries.accept(entry));
     }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -47,11 +48,18 @@ final class RatisMembershipChanger {
     private final Options options;
     private final GroupIdentity folder;
     private final RatisDivision ratis;
+    private final RatisAgreedConfiguration agreed;
     private volatile boolean closed;
     /** Whether the last attempt to join ended while a leader was sending this node its data. */
     private boolean isCatchingUp;
 
-    RatisMembershipChanger(EventThread thread, Options options, GroupIdentity folder, RatisDivision ratis) {
+    RatisMembershipChanger(
+            EventThread thread,
+            Options options,
+            GroupIdentity folder,
+            RatisDivision ratis,
+            RatisAgreedConfiguration agreed) {
+        this.agreed = agreed;
         this.thread = thread;
         this.options = options;
         this.folder = folder;
@@ -147,12 +155,14 @@ final class RatisMembershipChanger {
         IOException last = new IOException("no member has answered");
         for (String address : options.join().orElse("").split(",")) {
             try {
-                RaftGroup group = ratis.server().describe(address.strip()).getGroup();
+                GroupInfoReply info = ratis.server().describe(address.strip());
+                RaftGroup group = info.getGroup();
                 Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
                 if (!members.containsValue(false)) {
                     throw new IOException(address + " has not joined a cluster yet: give --join a member's address");
                 }
                 refuseDuplicateIdOrAddress(folder.name(), members.keySet());
+                requireSupportOfVersionInUse(info);
                 if (folder.cluster() == null) {
                     file.setCluster(group.getGroupId().getUuid(), origin(options.learner()));
                     ratis.joinCluster(group.getGroupId().getUuid());
@@ -170,6 +180,24 @@ final class RatisMembershipChanger {
             }
         }
         throw last;
+    }
+
+    /** Asks the leader of the given member, because a follower may lag behind. */
+    private void requireSupportOfVersionInUse(GroupInfoReply member) throws IOException {
+        RoleInfoProto role = member.getRoleInfoProto();
+        if (role.getRole() != RaftPeerRole.LEADER
+                && role.getFollowerInfo().getLeaderInfo().getId().getId().isEmpty()) {
+            throw new IOException("no leader is known");
+        }
+        RatisMemberId leader = RatisMemberId.of(
+                role.getRole() == RaftPeerRole.LEADER
+                        ? role.getSelf()
+                        : role.getFollowerInfo().getLeaderInfo().getId());
+        int inUse = ratis.server()
+                .askVersions(leader.address(), member.getGroup().getGroupId(), 1)
+                .map(VersionReport::inUse)
+                .orElse(0);
+        agreed.report(inUse).requireSupport(inUse, "this node");
     }
 
     private static JoinMode origin(boolean learner) {
@@ -251,6 +279,10 @@ final class RatisMembershipChanger {
                 refuseDuplicateIdOrAddress(name, learnerFlags(group.getPeers()).keySet());
                 refuseDuplicateIdOrAddress(name, planned.keySet());
                 if (!remoteInfo.getGroup().getGroupId().equals(group.getGroupId())) {
+                    int inUse = agreed.versionInUse();
+                    ratis.server()
+                            .askVersions(address, remoteInfo.getGroup().getGroupId(), inUse)
+                            .ifPresent(report -> report.requireSupport(inUse, address));
                     String refusal =
                             ratis.server().invite(address, remoteInfo.getGroup().getGroupId(), invitation);
                     if (refusal.isEmpty()) {

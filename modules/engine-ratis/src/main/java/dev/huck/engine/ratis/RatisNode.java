@@ -56,6 +56,7 @@ final class RatisNode extends AbstractNode {
     private final RatisClusterAdmin members;
     private final RatisMembershipChanger changes;
     private final RatisDivision ratis;
+    private final RatisAgreedConfiguration agreed;
     private final RatisStateMachineAdapter applier;
     private final ReplicatedMachine machine;
     /** Runs the blocking calls to Ratis. Those of a replica must not occupy a thread that other groups share. */
@@ -170,10 +171,16 @@ final class RatisNode extends AbstractNode {
         this.members = new RatisClusterAdmin(host, identity, snapshots);
         clients.acceptClientsWhileLoading(this, name.id(), name.store());
         this.machine = clients.open(replication, members, new NoOpStateDigestChannel(name.store()));
+        SnapshotStore.SnapshotInfo newest = snapshots.newest();
+        this.agreed = new RatisAgreedConfiguration(
+                options,
+                name.store(),
+                machine.versions(),
+                newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine);
+        OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine, agreed);
         PeerRequestHandler requests =
-                new PeerRequestHandler(transport, frame -> groupHost().received(frame, sender -> {}));
+                new PeerRequestHandler(transport, frame -> groupHost().received(frame, sender -> {}), agreed::report);
         this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
         Command afterBackup =
@@ -182,12 +189,6 @@ final class RatisNode extends AbstractNode {
                 ? new RatisServer(identity, options, transport.address(), applier)
                 : parent.home().server();
         this.ratis = new RatisDivision(server, identity, options);
-        SnapshotStore.SnapshotInfo newest = snapshots.newest();
-        RatisAgreedConfiguration agreed = new RatisAgreedConfiguration(
-                options,
-                name.store(),
-                machine.versions(),
-                newest == null ? Configuration.EMPTY : newest.configuration());
         this.founder = identity instanceof NodeIdentityFile file
                 ? new ClusterInvitationHandler(
                         options, (FileSystemDisk) environment.disk(), file, snapshots, this::fail)
@@ -195,11 +196,11 @@ final class RatisNode extends AbstractNode {
         this.adminThread = parent == null
                 ? environment.newThread("members")
                 : new TaskQueueThread("huck-members-" + parent.setup().group().name(), this::fail);
-        this.changes = new RatisMembershipChanger(adminThread, options, identity, ratis);
+        this.changes = new RatisMembershipChanger(adminThread, options, identity, ratis, agreed);
         ReplicaMembershipChanger replicaChanges = parent == null
                 ? null
                 : new ReplicaMembershipChanger(
-                        adminThread::execute, ratis, applier, onDemand.scheduler(), parent.home()::members);
+                        adminThread::execute, ratis, applier, onDemand.scheduler(), agreed, parent.home()::members);
         RatisComponents parts = new RatisComponents(
                 machine, ratis, applier, changes, onDemand.scheduler(), agreed, founder, replicaChanges);
         replication.wire(parts, afterBackup);
@@ -235,6 +236,7 @@ final class RatisNode extends AbstractNode {
             }
         } catch (IOException | RuntimeException e) {
             closeAfterFailedStart();
+            RatisServer.rethrowRefusal(e);
             throw new HuckException.StartFailed(
                     "ERR Ratis can't start in " + options.directory() + ". If that folder is damaged, move it away and"
                             + " restart the node; the group's leader then replaces the replica. Cause: "
@@ -253,6 +255,8 @@ final class RatisNode extends AbstractNode {
         monitor.execute(
                 new RatisFollowerMonitor(monitor, ratis, clients::client, replication::writeEmptyEntry, restart)
                         ::checkPeriodically);
+        monitor.execute(
+                new MemberVersionPoller(monitor, ratis, agreed, replication::onVersionsReported)::pollPeriodically);
     }
 
     private void closeAfterFailedStart() throws IOException {

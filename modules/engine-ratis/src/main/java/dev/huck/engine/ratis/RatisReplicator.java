@@ -14,6 +14,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -46,6 +47,10 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     private @Nullable Command afterBackup;
     /** Whether the leader may have to write a new configuration entry. */
     private boolean configurationDirty;
+
+    private boolean isRetryScheduled;
+    /** The other members' answers in the latest round of {@link MemberVersionPoller}, until they are in the log. */
+    private Map<Long, VersionReport> reports = Map.of();
     /** The term of the last committed entry. Used only by Ratis's apply thread. */
     private long lastTerm;
 
@@ -208,17 +213,23 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         if (founder != null) {
             founder.committed(entry);
         }
+        // This comes first, because the end of a proposal lets the leader derive the next configuration.
+        if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
+            requireWired(parts).agreed().onCommitted(LogEntryCodec.configuration(entry.index(), entry.payload()));
+            inbox.post(() -> {});
+        }
         ClientRequest[] requests = requireWired(proposals).committed(entry.term(), proposed);
         if (entry.term() != lastTerm) {
             lastTerm = entry.term();
             requireWired(proposals).onTermStarted(lastTerm);
         }
-        if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
-            requireWired(parts).agreed().onCommitted(LogEntryCodec.configuration(entry.index(), entry.payload()));
-            inbox.post(() -> {});
-        }
         requireWired(parts).snapshots().onLogGrown(entry.payload().length);
         return requests;
+    }
+
+    @Override
+    public void onStarting(@Nullable Configuration logged) {
+        requireWired(parts).agreed().requireSupportAtStart(logged);
     }
 
     @Override
@@ -234,12 +245,21 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         inbox.post(() -> configurationDirty = true);
     }
 
-    /** On the leader, writes a configuration entry if the members or settings differ from those in the log. */
+    /** Receives the followers' versions. Thread-safe. */
+    void onVersionsReported(Map<Long, VersionReport> answers) {
+        inbox.post(() -> {
+            reports = answers;
+            configurationDirty = true;
+        });
+    }
+
+    /** On the leader, writes a configuration entry if the members or their versions differ from those in the log. */
     private void writeConfigurationIfChanged() {
         RatisDivision server = requireWired(parts).ratis();
         RatisAgreedConfiguration agreed = requireWired(parts).agreed();
+        long term = server.leaderTerm();
         RaftConfiguration members = server.queryDivision(Division::getRaftConf).orElse(null);
-        if (members == null || !server.isLeaderReady()) {
+        if (members == null || term == 0 || !server.isLeaderReady()) {
             // This node may be a new leader that is not ready yet; then try again later.
             configurationDirty = server.isLeader();
         } else if (afterBackup != null && !agreed.isMember()) {
@@ -248,12 +268,17 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
             }
         } else {
             Configuration known = agreed.configuration();
-            Configuration next = agreed.nextConfiguration(members);
-            configurationDirty =
-                    !next.equals(known) && !requireWired(proposals).write(LogEntryCodec.configuration(0, next));
+            boolean isChanging = !members.getPreviousPeers().isEmpty()
+                    || server.memberCount() > server.members().size();
+            Configuration next = agreed.nextConfiguration(members, reports, isChanging);
+            configurationDirty = !next.equals(known)
+                    && !requireWired(proposals).writeInTerm(LogEntryCodec.configuration(0, next), term);
         }
-        if (configurationDirty) {
-            thread.schedule(CONFIGURATION_RETRY_NANOS, () -> inbox.post(() -> {}));
+        if (!configurationDirty) {
+            reports = Map.of();
+        } else if (!isRetryScheduled) {
+            isRetryScheduled = true;
+            thread.schedule(CONFIGURATION_RETRY_NANOS, () -> inbox.post(() -> isRetryScheduled = false));
         }
     }
 
@@ -277,9 +302,10 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
                 : founder.invited(invitation, isLeader(), wired.ratis().memberCount());
     }
 
+    /** Released builds dropped commands without raising the protocol, and their logs must replay to the same state. */
     @Override
-    public boolean knowsMemberVersions() {
-        return false;
+    public boolean dropsCommandsAtAnyProtocol() {
+        return true;
     }
 
     /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */

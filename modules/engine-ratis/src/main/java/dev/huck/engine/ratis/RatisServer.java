@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -97,9 +99,19 @@ final class RatisServer {
                 ListenerTimer.stop(server.getDivision(group));
             }
         } catch (IOException | RuntimeException e) {
+            rethrowRefusal(e);
             throw new HuckException.StartFailed(
                     "ERR Ratis can't start, at port " + GrpcConfigKeys.Server.port(properties) + ": " + rootMessage(e),
                     e);
+        }
+    }
+
+    /** Throws Huck's own refusal to start, if Ratis has wrapped one in the given failure. */
+    static void rethrowRefusal(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof HuckException.StartFailed refusal) {
+                throw refusal;
+            }
         }
     }
 
@@ -189,8 +201,21 @@ final class RatisServer {
      */
     String invite(String address, RaftGroupId groupId, ClusterInvitationHandler.Invitation invitation)
             throws IOException {
+        return ask(address, groupId, Message.valueOf(invitation.toString()));
+    }
+
+    /** Asks the node at an address for its versions; empty if it does not answer, as a build without groups does not. */
+    Optional<VersionReport> askVersions(String address, RaftGroupId groupId, int inUse) {
+        try {
+            return Optional.of(VersionReport.parse(ask(address, groupId, PeerRequestHandler.versions(inUse))));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private String ask(String address, RaftGroupId groupId, Message request) throws IOException {
         try (RaftClient there = clientForAddress(groupId, address)) {
-            RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY_PEER_ID);
+            RaftClientReply reply = there.io().sendStaleRead(request, RaftLog.INVALID_LOG_INDEX, ANY_PEER_ID);
             return reply.getMessage().getContent().toStringUtf8();
         }
     }

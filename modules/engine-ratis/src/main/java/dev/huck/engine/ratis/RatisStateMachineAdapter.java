@@ -82,6 +82,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
          */
         ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed);
 
+        /**
+         * Called before Ratis opens the log; throws to refuse the start.
+         *
+         * @param logged the last configuration in the log after the snapshot, committed or not; null if there is none
+         */
+        void onStarting(@Nullable Configuration logged);
+
         /** Called when a new leader is known. */
         void onLeaderChanged(RaftPeerId leader);
 
@@ -163,6 +170,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         }
         snapshots.init(storage);
         RatisLogRecovery.alignWithState(storage, server.getProperties(), newestSnapshotIndex());
+        events.onStarting(RatisLogRecovery.lastConfiguration(storage, server.getProperties(), newestSnapshotIndex()));
         SnapshotStore.SnapshotInfo newest = files.newest();
         if (newest != null) {
             setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(newest.position()));

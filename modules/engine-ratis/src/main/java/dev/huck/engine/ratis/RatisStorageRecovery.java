@@ -1,8 +1,10 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
@@ -31,6 +33,12 @@ record RatisStorageRecovery(NodeEnvironment environment, Options options, Transp
 
     /** Recovers the default group. At a first start, restores a backup and creates a cluster if the options say so. */
     SnapshotStore recoverNode(NodeIdentityFile identity) throws IOException {
+        if (identity.hasGroups() && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
+            throw new HuckException.StartFailed(
+                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
+                            + ": omit --protocol-max",
+                    null);
+        }
         boolean isNew = identity.cluster() == null;
         SnapshotStore snapshots = openSnapshots(isNew);
         // A node that has accepted an invitation has deleted its log, but still has the state of its old cluster.

@@ -24,7 +24,6 @@ final class RatisUnsupportedFeatures {
         refuse(options.compression(), "--compression; " + RATIS_OWNS_LOG);
         refuse(options.snapshotBytesPerSecond() > 0, "--snapshot-rate; " + RATIS_OWNS_LOG);
         refuse(options.snapshotsFromMembers(), "--snapshots-from-members; " + RATIS_OWNS_LOG);
-        refuse(options.protocolMax() > 0, "--protocol-max; nodes speak Ratis's protocol");
         refuse(options.checkInvariants(), "--check-invariants; they are those of Huck's own engine");
     }
 

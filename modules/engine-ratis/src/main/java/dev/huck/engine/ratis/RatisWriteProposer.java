@@ -57,6 +57,9 @@ final class RatisWriteProposer {
         final List<ClientRequest> requests;
         final byte[] payload;
         final long deadline;
+        /** Whether the proposal is dropped, instead of proposed again, when its term ends. */
+        boolean endsWithTerm;
+
         long number;
         long term;
         /** The time at which the last attempt to send failed; 0 while the leader may still answer. */
@@ -104,6 +107,21 @@ final class RatisWriteProposer {
         }
         current = new Proposal(List.of(), payload, environment.nanoTime() + Long.MAX_VALUE / 2);
         propose(current);
+        return true;
+    }
+
+    /**
+     * Proposes an internal entry that takes effect in the given term or never, because a later leader may write a newer one.
+     *
+     * @return false if another proposal is in flight
+     */
+    boolean writeInTerm(byte[] payload, long term) {
+        if (current != null) {
+            return false;
+        }
+        current = new Proposal(List.of(), payload, environment.nanoTime() + Long.MAX_VALUE / 2);
+        current.endsWithTerm = true;
+        begin(current, term);
         return true;
     }
 
@@ -171,6 +189,10 @@ final class RatisWriteProposer {
      * The entry is a no-op in any other term, so this check holds even if the leader changes before the append.
      */
     private void propose(Proposal whole) {
+        if (whole.endsWithTerm) {
+            current = null;
+            return;
+        }
         long term = ratis.term();
         Predicate<ClientRequest> isLate = request -> request.term() != 0 && request.term() != term;
         Proposal proposal = whole;
@@ -185,6 +207,10 @@ final class RatisWriteProposer {
             proposal = proposalOf(rest, whole.deadline);
             current = proposal;
         }
+        begin(proposal, term);
+    }
+
+    private void begin(Proposal proposal, long term) {
         proposal.number = ++lastNumber;
         proposal.term = term;
         inFlight.put(proposal.number, proposal.requests.toArray(ClientRequest[]::new));

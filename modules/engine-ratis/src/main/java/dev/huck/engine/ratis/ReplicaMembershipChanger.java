@@ -31,6 +31,7 @@ record ReplicaMembershipChanger(
         RatisDivision ratis,
         RatisStateMachineAdapter applier,
         SnapshotScheduler snapshots,
+        RatisAgreedConfiguration agreed,
         Supplier<List<RaftPeer>> nodes) {
 
     /** Makes a change, unless the configuration differs from that of the given status. */
@@ -41,7 +42,8 @@ record ReplicaMembershipChanger(
                         before.put(new RatisMemberId(each.storeId(), each.address(), each.id()), !each.voter()));
         long index = basis.configuration().index();
         return CompletableFuture.supplyAsync(() -> apply(change, before), thread)
-                .thenCompose(after -> snapshotIfAnyReturns(before, after, index)
+                .thenCompose(after -> requireSupport(before, after)
+                        .thenComposeAsync(checked -> snapshotIfAnyReturns(before, after, index), thread)
                         .thenComposeAsync(saved -> setConfiguration(before, after, index), thread))
                 .exceptionally(failure -> {
                     throw failure.getCause() instanceof HuckException refusal
@@ -66,6 +68,18 @@ record ReplicaMembershipChanger(
             }
         }
         return after;
+    }
+
+    /** Refuses a new replica that reports that it does not support the group's version. */
+    private CompletableFuture<Void> requireSupport(
+            Map<RatisMemberId, Boolean> before, Map<RatisMemberId, Boolean> after) {
+        int inUse = agreed.configuration().machine();
+        return CompletableFuture.allOf(after.keySet().stream()
+                .filter(each -> !before.containsKey(each))
+                .map(each -> ratis.askVersions(each, inUse)
+                        .exceptionally(failure -> new VersionReport(null, 0))
+                        .thenAccept(report -> report.requireSupport(inUse, each.id())))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletionStage<Long> snapshotIfAnyReturns(

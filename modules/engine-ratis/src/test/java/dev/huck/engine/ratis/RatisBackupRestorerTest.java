@@ -73,13 +73,11 @@ class RatisBackupRestorerTest {
     }
 
     @Test
-    void commandVersionRisesOnlyWhenClusterIsRestoredFromBackup() throws Exception {
+    void restoredClusterUsesTheNewestVersionFromItsFirstWrite() throws Exception {
         Options old = options("old").build();
         assertEquals(1, versionInUse(old, 1));
-        assertEquals(1, versionInUse(old, 2));
         Options restored = options("new").restore(backup(old)).build();
         assertEquals(2, versionInUse(restored, 2));
-        assertEquals(2, versionInUse(restored, 3));
     }
 
     @Test

@@ -276,7 +276,6 @@ class RatisNodeTest {
                 Map.entry("--compression", options -> options.compression(true)),
                 Map.entry("--snapshot-rate", options -> options.snapshotBytesPerSecond(1 << 20)),
                 Map.entry("--snapshots-from-members", options -> options.snapshotsFromMembers(true)),
-                Map.entry("--protocol-max", options -> options.protocolMax(2)),
                 Map.entry("--check-invariants", options -> options.checkInvariants(true)));
         String manual = Files.readString(Path.of(System.getProperty("huck.home"), "docs/reference/ratis.md"));
         unsupported.forEach((option, set) -> {

@@ -98,12 +98,9 @@ public interface Replicator {
         return 0;
     }
 
-    /**
-     * Whether the configuration shows the versions that the members support now. If not, it shows the versions with
-     * which the cluster was created.
-     */
-    default boolean knowsMemberVersions() {
-        return true;
+    /** Whether the members drop a command that throws an {@link Error} even if the peer protocol in use is older. */
+    default boolean dropsCommandsAtAnyProtocol() {
+        return false;
     }
 
     /** Whether the caller runs on the engine's event loop, which every write needs. */

@@ -159,7 +159,7 @@ public final class FailedStepResolver {
             return true;
         }
         if (policy == Policy.NORMAL && isError) {
-            if (state.configuration().protocol() >= MIN_PROTOCOL || !replicator.knowsMemberVersions()) {
+            if (state.configuration().protocol() >= MIN_PROTOCOL || replicator.dropsCommandsAtAnyProtocol()) {
                 LOG.error("a command of entry {} has failed; the members decide its outcome", step.index(), thrown);
                 awaitDecision(new PendingDecision(step, thrown), entry);
                 return true;
