@@ -8,6 +8,7 @@ module dev.huck.json {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.datatype.jsr310;
     requires jdk.unsupported;
+    requires org.slf4j;
     requires static org.jspecify;
 
     exports dev.huck.json;

@@ -2,6 +2,8 @@ package dev.huck.json;
 
 import com.fasterxml.jackson.core.ObjectCodec;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +53,8 @@ final class DeterministicIterationOrder {
 
     private record KeyedElement(String text, Object element) {}
 
+    private record SortedCopies(IdentityHashMap<Object, Object> byOriginal) {}
+
     private DeterministicIterationOrder() {}
 
     private static String className(@Nullable Object value) {
@@ -78,11 +82,25 @@ final class DeterministicIterationOrder {
      * Returns a copy of an unordered set or map, sorted by the JSON text of its elements or keys. Returns ordered
      * containers unchanged.
      */
-    static Object sorted(ObjectCodec codec, Object container) throws IOException {
+    static Object sorted(ObjectCodec codec, SerializerProvider provider, Object container) throws IOException {
         if (isOrdered(container)) {
             return container;
         }
-        ObjectMapper json = (ObjectMapper) codec;
+        // Sorting writes the elements. Without the copies, each level of nested sets would double the time.
+        SortedCopies copies = (SortedCopies) provider.getAttribute(SortedCopies.class);
+        if (copies == null) {
+            copies = new SortedCopies(new IdentityHashMap<>());
+            provider.setAttribute(SortedCopies.class, copies);
+        }
+        Object copy = copies.byOriginal().get(container);
+        if (copy == null) {
+            copy = sort(((ObjectMapper) codec).writer().withAttribute(SortedCopies.class, copies), container);
+            copies.byOriginal().put(container, copy);
+        }
+        return copy;
+    }
+
+    private static Object sort(ObjectWriter json, Object container) throws IOException {
         List<KeyedElement> all = new ArrayList<>();
         if (container instanceof Map<?, ?> map) {
             for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -89,14 +89,14 @@ final class DeterministicOrderModule extends SimpleModule {
 
         @Override
         public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            serializer.serialize(DeterministicIterationOrder.sorted(out.getCodec(), value), out, provider);
+            serializer.serialize(DeterministicIterationOrder.sorted(out.getCodec(), provider, value), out, provider);
         }
 
         @Override
         public void serializeWithType(Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer type)
                 throws IOException {
             serializer.serializeWithType(
-                    DeterministicIterationOrder.sorted(out.getCodec(), value), out, provider, type);
+                    DeterministicIterationOrder.sorted(out.getCodec(), provider, value), out, provider, type);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -16,6 +17,13 @@ import org.jspecify.annotations.Nullable;
 final class ExactJsonTree {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    /** Refuses names that collide in Jackson's table, which the parser of logged writes must accept, however slowly. */
+    private static final JsonFactory PARSERS = ValueCodec.JSON
+            .getFactory()
+            .rebuild()
+            .enable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .build();
+
     private ExactJsonTree() {}
 
     /**
@@ -24,7 +32,7 @@ final class ExactJsonTree {
      * @throws IllegalArgumentException if arrays and objects are nested deeper than {@code maxDepth}
      */
     static JsonNode read(byte[] json, int maxDepth) throws IOException {
-        try (JsonParser in = ValueCodec.JSON.createParser(json)) {
+        try (JsonParser in = PARSERS.createParser(json)) {
             if (in.nextToken() == null) {
                 throw new JsonParseException(in, "there is no value");
             }

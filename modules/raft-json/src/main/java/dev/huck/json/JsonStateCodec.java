@@ -3,6 +3,7 @@ package dev.huck.json;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -33,8 +34,10 @@ final class JsonStateCodec {
             .build();
 
     /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
-    private static final JsonMapper JSON = JsonMapper.builder(
-                    JsonFactory.builder().streamReadConstraints(NO_LIMITS).build())
+    private static final JsonMapper JSON = JsonMapper.builder(UnpairedSurrogates.readableInKeys(new JsonFactoryBuilder()
+                    .streamReadConstraints(NO_LIMITS)
+                    // Keys with equal hash codes would make a snapshot unreadable.
+                    .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)))
             .annotationIntrospector(new FormerNameIntrospector(new SealedTypeIntrospector()))
             .addHandler(new RenamedSubclassHandler())
             .visibility(PropertyAccessor.ALL, Visibility.NONE)

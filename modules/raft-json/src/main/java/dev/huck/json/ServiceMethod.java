@@ -198,7 +198,12 @@ final class ServiceMethod {
                 throw new NullPointerException("'" + parameterName(i) + "' of " + method.getName()
                         + " is null: declare it as an Optional if it may be missing");
             }
-            words[i] = parameters[i].toArgument(argument);
+            try {
+                words[i] = parameters[i].toArgument(argument);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "'" + parameterName(i) + "' of " + method.getName() + " can't be sent: " + e.getMessage(), e);
+            }
         }
         return Command.of(name, words);
     }
@@ -210,8 +215,13 @@ final class ServiceMethod {
                     CommandException.wrongNumberOfArguments(command).getMessage() + ": use "
                             + (name.toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax())).strip());
         }
-        for (int i = 0; isWrite && i < command.count(); i++) {
-            if (!parameters[i].acceptsAnything()) {
+        for (int i = 0; i < command.count(); i++) {
+            try {
+                parameters[i].checkArgument(command, i);
+            } catch (IllegalArgumentException e) {
+                throw invalid(i, e);
+            }
+            if (isWrite && !parameters[i].acceptsAnything()) {
                 argument(command, i);
             }
         }
@@ -221,9 +231,13 @@ final class ServiceMethod {
         try {
             return parameters[position].fromArgument(command, position, Integer.MAX_VALUE);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(
-                    "ERR invalid '" + parameterName(position) + "' for '" + name + "': " + e.getMessage());
+            throw invalid(position, e);
         }
+    }
+
+    private CommandException invalid(int position, IllegalArgumentException reason) {
+        return new CommandException(
+                "ERR invalid '" + parameterName(position) + "' for '" + name + "': " + reason.getMessage());
     }
 
     /**

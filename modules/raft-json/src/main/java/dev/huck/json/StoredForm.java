@@ -73,9 +73,13 @@ final class StoredForm {
                 }
             }
             if (object.replace(name, content) != null) {
-                throw new IllegalArgumentException("it has '" + name + "' under both its former and its new name");
+                throw underBothNames(name);
             }
         }
         return object;
+    }
+
+    static IllegalArgumentException underBothNames(String storedName) {
+        return new IllegalArgumentException("it has '" + storedName + "' under both its former and its new name");
     }
 }

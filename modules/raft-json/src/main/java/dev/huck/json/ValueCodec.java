@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -23,21 +22,25 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts the values of one parameter or result. Integers, bytes and text are sent as a Redis user would type them,
  * and other values as JSON. These forms are stored in logs, so they must not change.
  */
 final class ValueCodec {
-    /** Parsing a longer number takes so long that it would delay every node. */
-    private static final int MAX_NUMBER_LENGTH = 10_000;
-
+    private static final Logger LOG = LoggerFactory.getLogger(ValueCodec.class);
     private static final Map<Integer, JsonMapper> MAPPERS = new ConcurrentHashMap<>();
     static final JsonMapper JSON = mapper(Integer.MAX_VALUE);
 
@@ -58,6 +61,7 @@ final class ValueCodec {
     private final boolean hasSealedParts;
     private final ObjectReader argumentReader;
     private final ObjectReader resultReader;
+    private final AtomicBoolean hasWarnedOfSurrogate = new AtomicBoolean();
 
     /** Creates a codec, or throws {@link IllegalArgumentException} if the type can't be sent. */
     ValueCodec(JavaType type) {
@@ -96,9 +100,11 @@ final class ValueCodec {
         JsonFactory factory = JsonFactory.builder()
                 .streamReadConstraints(JsonStateCodec.NO_LIMITS
                         .rebuild()
-                        .maxNumberLength(MAX_NUMBER_LENGTH)
+                        .maxNumberLength(ArgumentLimits.MAX_NUMBER_LENGTH)
                         .build())
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                // Whether Jackson's table of names overflows depends on a random seed, so nodes would disagree.
+                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                 // JDK 17 and JDK 19 print some numbers with different digits.
                 .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .build();
@@ -129,14 +135,34 @@ final class ValueCodec {
         return type.isReferenceType();
     }
 
-    /** Whether any bytes are a valid argument. */
+    /** Whether {@link #fromArgument} accepts any bytes. */
     boolean acceptsAnything() {
         return form == Form.STRING || form == Form.BYTES;
     }
 
-    /** Returns an argument in a form that {@link Command#of} takes. */
+    /**
+     * Returns an argument in a form that {@link Command#of} takes.
+     *
+     * @throws IllegalArgumentException if the argument would not arrive unchanged; the message says why
+     */
     Object toArgument(Object value) {
+        int surrogate = unpairedSurrogate(value);
+        if (surrogate >= 0) {
+            throw new IllegalArgumentException("it has " + describeSurrogate(surrogate));
+        }
         return form == Form.TEXT || form == Form.JSON ? encode(value, JSON) : value;
+    }
+
+    /** Returns the index of a character that the value's form would replace, or -1. */
+    private static int unpairedSurrogate(Object value) {
+        return value instanceof String || value instanceof Character
+                ? UnpairedSurrogates.indexIn(value.toString())
+                : -1;
+    }
+
+    private static String describeSurrogate(int index) {
+        return "half a character (an unpaired surrogate) at index " + index
+                + ", which UTF-8 can't hold: cut text only between code points";
     }
 
     private byte[] encode(Object value, JsonMapper json) {
@@ -147,6 +173,29 @@ final class ValueCodec {
         } catch (JsonProcessingException e) {
             // An IOException would count as a failure of the node.
             throw new IllegalArgumentException("a " + type.toCanonical() + " can't be written as JSON", e);
+        }
+    }
+
+    /**
+     * Checks an argument against the {@link ArgumentLimits}, before it is decoded. This is only for a command that is
+     * being routed, whether it reads or writes, and never for a logged write.
+     *
+     * @throws IllegalArgumentException if the argument is refused; the message says why
+     */
+    void checkArgument(Command command, int position) {
+        try {
+            if (form == Form.STRING || form == Form.TEXT) {
+                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(command.bytes(position)));
+            }
+            if (form == Form.TEXT || form == Form.JSON) {
+                ArgumentLimits.check(type, exactTree(command, position));
+            }
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("it is not text in UTF-8: a parameter for other bytes is a byte[]", e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(describe(e), e);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new IllegalArgumentException("it has a time that is out of range", e);
         }
     }
 
@@ -185,7 +234,7 @@ final class ValueCodec {
             return null;
         }
         try {
-            JsonNode given = exactTree(command, position, StreamReadConstraints.DEFAULT_MAX_DEPTH);
+            JsonNode given = exactTree(command, position);
             JsonNode stored = StoredForm.of(type, given);
             if (stored.equals(given)) {
                 return null;
@@ -198,10 +247,10 @@ final class ValueCodec {
         }
     }
 
-    private JsonNode exactTree(Command command, int position, int maxDepth) throws IOException {
+    private JsonNode exactTree(Command command, int position) throws IOException {
         return form == Form.TEXT
                 ? TextNode.valueOf(command.string(position))
-                : ExactJsonTree.read(command.bytes(position), maxDepth);
+                : ExactJsonTree.read(command.bytes(position), ArgumentLimits.MAX_DEPTH);
     }
 
     private JsonNode tree(Command command, int position) throws IOException {
@@ -269,8 +318,20 @@ final class ValueCodec {
         return form == Form.STRING ? text : reader.readValue(TextNode.valueOf(text));
     }
 
-    /** Writes a result as the given version of the service does. The reply shares no object with the result. */
+    /**
+     * Writes a result as the given version of the service does. The reply shares no object with the result.
+     *
+     * @param version {@link Integer#MAX_VALUE} for the result of a read
+     */
     void writeResult(Object value, int version, Reply reply) {
+        int surrogate = unpairedSurrogate(value);
+        if (surrogate >= 0 && version == Integer.MAX_VALUE) {
+            throw new CommandException("ERR the result has " + describeSurrogate(surrogate));
+        }
+        // Sessions store the reply of a write, and nodes compare it, so it must stay as released programs write it.
+        if (surrogate >= 0 && !hasWarnedOfSurrogate.getAndSet(true)) {
+            LOG.warn("A write replies with '?' in place of {}", describeSurrogate(surrogate));
+        }
         switch (form) {
             case INTEGER -> reply.integer(((Number) value).longValue());
             case BOOLEAN -> reply.bool((Boolean) value);

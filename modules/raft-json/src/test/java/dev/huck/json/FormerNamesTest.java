@@ -18,10 +18,11 @@ import dev.huck.raft.api.Since;
 import dev.huck.raft.api.Write;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,8 +71,8 @@ class FormerNamesTest {
         final class State {
             final List<Order> all = new ArrayList<>(List.of(ORDER));
             final TreeSet<String> byLength = new TreeSet<>(Comparator.comparing(String::length));
-            List<String> current = new LinkedList<>(List.of("x"));
-            List<String> same = current;
+            Collection<String> current = new ArrayDeque<>(List.of("x"));
+            Collection<String> same = current;
             Map<Order, Size> keys = Map.of(ORDER, Size.BIG);
             EnumMap<Size, Integer> stock = new EnumMap<>(Map.of(Size.BIG, 1));
             Animal pet = new Cat();
@@ -128,9 +129,9 @@ class FormerNamesTest {
             final TreeSet<String> words = new TreeSet<>(Comparator.comparing(String::length));
 
             @Formerly("current")
-            List<String> today = new LinkedList<>(List.of("x"));
+            Collection<String> today = new ArrayDeque<>(List.of("x"));
 
-            List<String> same = today;
+            Collection<String> same = today;
             Map<Order, Size> keys = Map.of(ORDER, Size.TALL);
             EnumMap<Size, Integer> stock = new EnumMap<>(Map.of(Size.TALL, 1));
             Animal pet = new Tiger();
