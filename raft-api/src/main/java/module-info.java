@@ -13,6 +13,7 @@ module dev.huck.raft.api {
             dev.huck.coordination,
             dev.huck.discovery.mdns,
             dev.huck.example.clone,
+            dev.huck.json,
             dev.huck.raft.core,
             dev.huck.raft.testkit,
             dev.huck.server,

@@ -2,6 +2,8 @@ package dev.huck.json;
 
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
+import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ public final class CallContext {
 
     private @Nullable ReadContext read;
     private @Nullable WriteContext write;
+    private @Nullable ServiceTimers timers;
 
     private CallContext() {}
 
@@ -51,16 +54,77 @@ public final class CallContext {
         return context;
     }
 
+    /**
+     * Schedules a call of a write method of the running service:
+     *
+     * <pre>{@code
+     * long timer = CallContext.schedule(Seats.class, Duration.ofMinutes(10), seats -> seats.release(number));
+     * }</pre>
+     *
+     * <p>The timer is part of the replicated state, so the call runs once, whatever restarts and leader changes come in
+     * between. Timers run in order of their times and then their ids. The call's result is discarded; if it throws an
+     * exception, the nodes log that, and do not repeat the call. Like other changes, a timer stays if the write that has
+     * scheduled it throws an exception afterwards.
+     *
+     * @param service the service's interface
+     * @param delay counted from the running write, in replicated time; a negative delay counts as zero
+     * @param call names the method and its arguments, which are copied now
+     * @param <T> the interface
+     * @return the timer's id for {@link #cancel}: positive, the same on every node, and not issued again
+     * @throws dev.huck.raft.api.CommandException if the service would have more than 250,000 pending timers or 32 MiB
+     *     of their commands, if the time is after the year 2262, or if the call uses an
+     *     {@linkplain dev.huck.raft.api.Since addition} whose version is not in use yet
+     * @throws IllegalArgumentException unless {@code call} calls exactly one write method of the service
+     * @throws IllegalStateException if no write is running on this thread
+     */
+    public static <T> long schedule(Class<T> service, Duration delay, ScheduledCall<T> call) {
+        return timers().schedule(write(), service, delay, call);
+    }
+
+    /**
+     * Like {@link #schedule(Class, Duration, ScheduledCall)}, for a point in replicated time.
+     *
+     * @param service the service's interface
+     * @param time when the call is due; a time in the past counts as the time of the running write
+     * @param call names the method and its arguments, which are copied now
+     * @param <T> the interface
+     * @return the timer's id
+     */
+    public static <T> long schedule(Class<T> service, Instant time, ScheduledCall<T> call) {
+        return schedule(service, Duration.between(write().now(), time), call);
+    }
+
+    /**
+     * Cancels a timer, so that its call never runs.
+     *
+     * @param timer the id that {@code schedule} has returned
+     * @return false if no such timer is pending: it has run, is running, or was cancelled
+     * @throws IllegalStateException if no write is running on this thread
+     */
+    public static boolean cancel(long timer) {
+        return timers().cancel(timer);
+    }
+
+    private static ServiceTimers timers() {
+        ServiceTimers timers = CURRENT.get().timers;
+        if (timers == null) {
+            throw new IllegalStateException("only a @Write method that a node runs can schedule or cancel a timer");
+        }
+        return timers;
+    }
+
     /** Sets this thread's context until {@link #end} is called; {@code write} is null for a read. */
-    static CallContext begin(ReadContext read, @Nullable WriteContext write) {
+    static CallContext begin(ReadContext read, @Nullable WriteContext write, ServiceTimers timers) {
         CallContext current = CURRENT.get();
         current.read = read;
         current.write = write;
+        current.timers = write == null ? null : timers;
         return current;
     }
 
     void end() {
         read = null;
         write = null;
+        timers = null;
     }
 }

@@ -2,15 +2,21 @@ package dev.huck.json;
 
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Snapshot;
+import java.io.ByteArrayInputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A typed service whose implementation keeps its own state on disk. */
+/** A typed service whose implementation keeps its own state on disk. The timers are stored in the commit point. */
 final class DiskServiceMachine extends ServiceMachine implements DiskState {
     private final DiskState store;
+
+    /** The encoded timers of the last commit. */
+    private byte[] committedTimers = new TimerQueue().encode();
 
     DiskServiceMachine(ServiceInterface service, DiskState store) {
         super(service, store);
@@ -19,36 +25,77 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
 
     @Override
     public Optional<CommitPoint> open(Path folder) throws IOException {
-        return store.open(folder);
+        // The store is owned only while it is open: a machine that is never opened only routes commands, and a closed
+        // store may be opened again.
+        StateOwnership.acquire(store);
+        Optional<CommitPoint> stored;
+        try {
+            stored = store.open(folder);
+        } catch (IOException | RuntimeException | Error e) {
+            StateOwnership.release(store);
+            throw e;
+        }
+        try {
+            return loadTimers(stored, folder);
+        } catch (IOException | RuntimeException e) {
+            try {
+                close();
+            } catch (IOException | RuntimeException later) {
+                e.addSuppressed(later);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the commit point as the engine has written it. */
+    private Optional<CommitPoint> loadTimers(Optional<CommitPoint> stored, Path folder) throws IOException {
+        TimerStorage.Split<CommitPoint> saved = TimerStorage.split(stored.orElse(CommitPoint.of(0, new byte[0])));
+        try {
+            timers.restore(saved.timers());
+        } catch (IOException e) {
+            throw new HuckException.StartFailed("MACHINE in " + folder + ", " + e.getMessage(), e);
+        }
+        committedTimers = timers.queue().encode();
+        return stored.map(point -> saved.rest());
     }
 
     @Override
     public void commit(CommitPoint point) throws IOException {
-        store.commit(point);
+        // After a commit at index 0, the next start clears the state, so its timers need not be stored.
+        store.commit(point.index() == 0 ? point : TimerStorage.addTo(point, timers.queue()));
+        committedTimers = timers.queue().encode();
     }
 
     @Override
     public void rollback() throws IOException {
         store.rollback();
+        timers.reset(TimerQueue.read(new DataInputStream(new ByteArrayInputStream(committedTimers))));
     }
 
     @Override
     public void clear() throws IOException {
         store.clear();
+        timers.reset(new TimerQueue());
     }
 
     @Override
     public Snapshot snapshot() {
-        return store.snapshot();
+        return TimerStorage.addTo(store.snapshot(), timers.queue());
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        store.restore(in);
+        TimerStorage.Split<DataInput> saved = TimerStorage.split(in);
+        timers.restore(saved.timers());
+        store.restore(saved.rest());
     }
 
     @Override
     public void close() throws IOException {
-        store.close();
+        try {
+            store.close();
+        } finally {
+            StateOwnership.release(store);
+        }
     }
 }

@@ -30,9 +30,12 @@ final class JsonMachine implements Machine {
                             + state.getClass().getName() + ": put it into a field",
                     null);
         }
+        // This comes first, because the codec changes the state, which another machine may be serving.
+        StateOwnership.acquire(state);
         try {
             codec = new JsonStateCodec(state);
         } catch (IOException e) {
+            StateOwnership.release(state);
             throw new HuckException.StartFailed(
                     "ERR the state, " + state.getClass().getName() + ", can't be written as JSON and read back: "
                             + firstLine(e),

@@ -16,11 +16,13 @@ final class JsonServiceMachine extends ServiceMachine {
 
     @Override
     public Snapshot snapshot() {
-        return snapshots.snapshot();
+        return TimerStorage.addTo(snapshots.snapshot(), timers.queue());
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        snapshots.restore(in);
+        TimerStorage.Split<DataInput> saved = TimerStorage.split(in);
+        timers.restore(saved.timers());
+        snapshots.restore(saved.rest());
     }
 }

@@ -253,8 +253,31 @@ final class ServiceMethod {
         }
     }
 
+    /** Checks that a timer's command can run in a version. The error may become the result of a logged write. */
+    void checkScheduled(Command command, int version) {
+        if (version < since) {
+            throw new CommandException("ERR '" + name + "' works once all nodes are upgraded to version " + since);
+        }
+        if (!arity.accepts(command.count())) {
+            throw CommandException.wrongNumberOfArguments(command);
+        }
+        for (int i = 0; i < command.count(); i++) {
+            if (version == Integer.MAX_VALUE) {
+                argument(command, i);
+            } else {
+                loggedArgument(command, i, version);
+            }
+        }
+    }
+
     /** Runs a command on the implementation; {@code write} is null for a read. */
-    void run(Object implementation, ReadContext read, @Nullable WriteContext write, Command command, Reply reply)
+    void run(
+            Object implementation,
+            ServiceTimers timers,
+            ReadContext read,
+            @Nullable WriteContext write,
+            Command command,
+            Reply reply)
             throws IOException {
         int version = write == null ? Integer.MAX_VALUE : write.version();
         if (version < since) {
@@ -269,7 +292,7 @@ final class ServiceMethod {
             }
         }
         Object value;
-        CallContext context = CallContext.begin(read, write);
+        CallContext context = CallContext.begin(read, write, timers);
         try {
             value = method.invoke(implementation, arguments);
             if (isAsynchronous) {

@@ -70,6 +70,8 @@ public final class DiskStateKeeper {
         try {
             return new DiskStateKeeper(
                     store, folder, nanoTime, store.open(folder).orElse(NO_STATE));
+        } catch (HuckException.StartFailed e) {
+            throw e; // The state machine has said what to do, and its folder is intact.
         } catch (IOException | RuntimeException e) {
             throw unusable(folder, e);
         }

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.server.acl.AclUserTable;
@@ -28,6 +29,8 @@ public record ReplicatedClientState(
         AppliedAclUserTable users,
         SubscriberCountTable subscriberCounts,
         AppliedGroupDirectory groups) {
+    /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
+    private static final byte TIMERS_FORMAT = 'T';
 
     /** Creates an empty state. */
     public ReplicatedClientState() {
@@ -53,7 +56,15 @@ public record ReplicatedClientState(
             GroupDirectory groups) {
         /** Writes the groups, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
+            writeTo(out, false);
+        }
+
+        /** Like {@link #writeTo(DataOutput)}, and says whether a {@link SnapshotWithTimers} follows. */
+        void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
+            if (hasTimers) {
+                out.writeByte(TIMERS_FORMAT);
+            }
             SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);
             BlockedCommandTable.write(blockedCommands, out);
@@ -77,6 +88,9 @@ public record ReplicatedClientState(
         GroupDirectory groups = GroupDirectory.EMPTY;
         if (format == GroupDirectoryCodec.FORMAT) {
             groups = GroupDirectoryCodec.read(in);
+            format = in.readByte();
+        }
+        if (format == TIMERS_FORMAT) {
             format = in.readByte();
         }
         SubscriberCountTable subscriberCounts = new SubscriberCountTable();

@@ -5,6 +5,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -280,7 +281,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         Snapshot snapshot = machine.snapshot();
         try {
             return snapshots.save(position(), configuration, stamp, digest.value(), out -> {
-                clients.capture().writeTo(out);
+                clients.capture().writeTo(out, snapshot instanceof SnapshotWithTimers);
                 snapshot.writeTo(out);
             });
         } finally {

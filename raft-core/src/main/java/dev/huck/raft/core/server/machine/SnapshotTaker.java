@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
@@ -72,8 +73,10 @@ public final class SnapshotTaker {
             commit(disk);
         }
         Snapshot captured;
+        boolean hasTimers;
         try {
             captured = state.machine().snapshot();
+            hasTimers = captured instanceof SnapshotWithTimers;
             if (captured.isBlocking()) {
                 captured = copyToMemory(captured);
             }
@@ -96,7 +99,7 @@ public final class SnapshotTaker {
         long digest = state.digest().value();
         int epoch = state.epoch();
         Snapshot whole = out -> {
-            clients.writeTo(out);
+            clients.writeTo(out, hasTimers);
             snapshot.writeTo(out);
             checkNotReplaced(epoch);
         };

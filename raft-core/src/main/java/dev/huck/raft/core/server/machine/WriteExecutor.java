@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
@@ -186,6 +187,7 @@ public final class WriteExecutor {
                 lastDroppedTickIndex = context.index();
                 consecutiveDroppedTicks++;
             }
+            reportDroppedTick(machine, context);
             return false;
         }
         boolean isCompleted = policy == Policy.NORMAL
@@ -195,6 +197,16 @@ public final class WriteExecutor {
             consecutiveDroppedTicks = 0;
         }
         return isCompleted;
+    }
+
+    private static void reportDroppedTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
+        try {
+            if (machine instanceof DroppedTickHandler handler) {
+                handler.tickDropped(context);
+            }
+        } catch (Throwable e) {
+            throw new StateMachineFault(e);
+        }
     }
 
     /** Returns the index of the newest entry with a dropped tick; 0 if no tick was dropped. */

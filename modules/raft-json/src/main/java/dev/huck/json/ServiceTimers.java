@@ -1,0 +1,147 @@
+package dev.huck.json;
+
+import dev.huck.json.TimerQueue.Timer;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Schedules, cancels and runs the timers of one typed service. */
+final class ServiceTimers {
+    /** This limit decides what a logged tick does, so changing it would change a replay. */
+    static final int MAX_TIMERS_PER_TICK = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceTimers.class);
+    private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
+    private static final Reply NO_REPLY = (Reply) Proxy.newProxyInstance(
+            Reply.class.getClassLoader(), new Class<?>[] {Reply.class}, (proxy, method, arguments) -> null);
+
+    private final ServiceInterface service;
+    private TimerQueue queue = new TimerQueue();
+
+    ServiceTimers(ServiceInterface service) {
+        this.service = service;
+    }
+
+    TimerQueue queue() {
+        return queue;
+    }
+
+    /** Replaces all timers, with none or with timers that this program has scheduled or checked. */
+    void reset(TimerQueue timers) {
+        queue = timers;
+    }
+
+    /**
+     * Replaces all timers with saved ones.
+     *
+     * @throws IOException if this program could not run one of them
+     */
+    void restore(TimerQueue saved) throws IOException {
+        for (Iterator<Timer> each = saved.stream().iterator(); each.hasNext(); ) {
+            Timer timer = each.next();
+            try {
+                requireRunnable(timer.command(), Integer.MAX_VALUE);
+            } catch (CommandException e) {
+                String name = timer.command().name();
+                throw new IOException(
+                        "a pending timer, due at " + Instant.EPOCH.plusNanos(timer.due()) + ", calls '" + name
+                                + "', which this program can't run (" + e.getMessage() + "). If the method was renamed,"
+                                + " mark it with @Formerly and its first name. Otherwise keep the method and its"
+                                + " parameters until its timers have run or are cancelled",
+                        e);
+            }
+        }
+        queue = saved;
+    }
+
+    private void requireRunnable(Command command, int version) {
+        ServiceMethod method = service.find(command);
+        if (method == null || !method.isWrite()) {
+            throw new CommandException("ERR the service has no such @Write method");
+        }
+        method.checkScheduled(command, version);
+    }
+
+    <T> long schedule(WriteContext context, Class<T> type, Duration delay, ScheduledCall<T> call) {
+        Instant now = context.now();
+        if (delay.compareTo(Duration.between(now, END_OF_TIME)) >= 0) {
+            throw new CommandException("ERR a timer must be due before " + END_OF_TIME);
+        }
+        Command command = CallRecorder.record(service, type, call);
+        requireRunnable(command, context.version());
+        // No timer is due before the present, so one that schedules itself again can't keep the others waiting.
+        return queue.add(context.nanos() + (delay.isNegative() ? 0 : delay.toNanos()), command);
+    }
+
+    boolean cancel(long id) {
+        return queue.remove(id);
+    }
+
+    long nextTick() {
+        Timer first = queue.first();
+        return first == null ? Long.MAX_VALUE : first.due();
+    }
+
+    /** Runs timers that are due. The timers that those schedule wait for a later tick. */
+    void tick(WriteContext context, WriteHandler methods) throws IOException {
+        int limit = MAX_TIMERS_PER_TICK;
+        if (queue.singleTimerTicks() > 0) {
+            queue.singleTimerTicks(queue.singleTimerTicks() - 1);
+            limit = 1;
+        }
+        long lastId = queue.lastId();
+        for (int i = 0; i < limit; i++) {
+            Timer timer = queue.first();
+            if (timer == null || timer.due() > context.nanos() || timer.id() > lastId) {
+                return;
+            }
+            queue.remove(timer.id());
+            run(timer, context, methods);
+        }
+    }
+
+    private static void run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
+        try {
+            methods.run(context, timer.command(), NO_REPLY);
+        } catch (UncheckedIOException e) {
+            throw e; // This node has failed. It rebuilds its state, which then has the timer again.
+        } catch (CommandException e) {
+            LOG.warn("{} has failed, and is not repeated: {}", describe(timer, context), e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("{} has failed, and is not repeated", describe(timer, context), e);
+        }
+    }
+
+    /**
+     * Drops the timer that has thrown an {@link Error}, as the cluster drops such a command. If the tick had several
+     * timers, each of them first gets a tick of its own.
+     */
+    void tickDropped(WriteContext context) {
+        long suspects = queue.stream()
+                .limit(queue.singleTimerTicks() > 0 ? 1 : MAX_TIMERS_PER_TICK)
+                .filter(timer -> timer.due() <= context.nanos())
+                .count();
+        Timer first = queue.first();
+        if (suspects > 1) {
+            queue.singleTimerTicks((int) suspects);
+        } else if (suspects == 1 && first != null) {
+            queue.remove(first.id());
+            queue.singleTimerTicks(Math.max(0, queue.singleTimerTicks() - 1));
+            LOG.error("{} has thrown an Error, so it was dropped without changing anything", describe(first, context));
+        }
+    }
+
+    private static String describe(Timer timer, WriteContext context) {
+        return "the call of '" + timer.command().name() + "' by timer " + timer.id() + " at index " + context.index();
+    }
+}
