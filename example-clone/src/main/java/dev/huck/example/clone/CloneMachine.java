@@ -69,6 +69,7 @@ import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.LoggedRefusals;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -126,6 +127,14 @@ public final class CloneMachine implements Machine {
 
     @Override
     public void command(Applier applier, Command command) {
+        try {
+            selectDatabase(applier, command);
+        } catch (CommandException e) {
+            LoggedRefusals.applyOrThrow(e, commands, applier, command);
+        }
+    }
+
+    private void selectDatabase(Applier applier, Command command) {
         Caller caller = applier.caller();
         if (SelectedDatabaseApplier.isWrapper(command)) {
             versionGate.rejectIfOldMembers(caller);

@@ -10,12 +10,14 @@ import dev.huck.coordination.tree.TreeFeature;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.LoggedRefusals;
 import dev.huck.server.HuckServer;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -95,10 +97,14 @@ public final class Coordinator implements Machine {
                 complete = feature.complete(applier.caller(), complete);
             }
         }
-        if (complete == command) {
-            commands.dispatch(applier, command);
-        } else {
+        if (complete != command) {
             applier.replace(complete);
+            return;
+        }
+        try {
+            commands.dispatch(applier, command);
+        } catch (CommandException e) {
+            LoggedRefusals.applyOrThrow(e, commands, applier, command);
         }
     }
 

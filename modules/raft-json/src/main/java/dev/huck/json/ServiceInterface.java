@@ -24,11 +24,13 @@ final class ServiceInterface {
 
     private final Map<String, ServiceMethod> byCommand = new TreeMap<>();
     private final Map<Method, ServiceMethod> byMethod = new HashMap<>();
+    private final int oldestVersion;
 
     private ServiceInterface(Class<?> type) {
         if (!type.isInterface() || type.isSealed()) {
             throw new IllegalArgumentException(type.getName() + " must be an interface that is not sealed");
         }
+        oldestVersion = SinceModule.since(type);
         Method[] methods = type.getMethods();
         Arrays.sort(methods, Comparator.comparing(Method::toString));
         for (Method method : methods) {
@@ -80,16 +82,18 @@ final class ServiceInterface {
             throw new IllegalArgumentException("it must be an instance method with either @Write or @Read");
         }
         ServiceMethod checked = new ServiceMethod(type, method);
-        if (byCommand.put(checked.name(), checked) != null) {
-            throw new IllegalArgumentException(
-                    "another method is the command '" + checked.name() + "' too: rename one of the methods");
+        for (String name : checked.names()) {
+            if (byCommand.put(name, checked) != null) {
+                throw new IllegalArgumentException(
+                        "another method is the command '" + name + "' too: rename one of the methods");
+            }
         }
         byMethod.put(method, checked);
     }
 
     /** Returns the methods, sorted by name. */
     Collection<ServiceMethod> methods() {
-        return byCommand.values();
+        return byCommand.values().stream().distinct().toList();
     }
 
     @Nullable
@@ -102,8 +106,13 @@ final class ServiceInterface {
         return byMethod.get(method);
     }
 
+    /** Returns the oldest version that the interface supports. */
+    int oldestVersion() {
+        return oldestVersion;
+    }
+
     /** Returns the newest version that the interface names. */
     int newestVersion() {
-        return methods().stream().mapToInt(ServiceMethod::newestVersion).max().orElse(1);
+        return methods().stream().mapToInt(ServiceMethod::newestVersion).reduce(oldestVersion, Math::max);
     }
 }

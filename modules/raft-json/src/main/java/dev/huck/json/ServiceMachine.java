@@ -1,45 +1,41 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of a typed service. Subclasses save the state. */
-abstract class ServiceMachine implements Machine, DroppedTickHandler {
+abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler {
     final ServiceTimers timers;
 
     private final ServiceInterface service;
+    private final Object implementation;
     private final CommandTable commands;
     private final VersionRange versions;
+    /** Null until it is needed, because a node creates several machines of which it asks only one. */
+    private volatile @Nullable String schema;
 
     ServiceMachine(ServiceInterface service, Object implementation) {
         this.service = service;
+        this.implementation = implementation;
         timers = new ServiceTimers(service);
         CommandTable.Builder table = CommandTable.builder();
         for (ServiceMethod method : service.methods()) {
-            if (method.isWrite()) {
-                table.write(
-                        method.name(),
-                        method.arity(),
-                        (context, command, reply) ->
-                                method.run(implementation, timers, context, context, command, reply),
-                        method::describe);
-            } else {
-                table.read(
-                        method.name(),
-                        method.arity(),
-                        (context, command, reply) -> method.run(implementation, timers, context, null, command, reply),
-                        method::describe);
-            }
+            method.names().forEach(name -> declare(table, name, method));
         }
         commands = table.build();
         int newest = service.newestVersion();
@@ -49,19 +45,77 @@ abstract class ServiceMachine implements Machine, DroppedTickHandler {
                     .mapToInt(SinceModule::since)
                     .reduce(newest, Math::max);
         }
-        versions = new VersionRange(1, newest);
+        versions = new VersionRange(service.oldestVersion(), newest);
+    }
+
+    private void declare(CommandTable.Builder table, String name, ServiceMethod method) {
+        MethodParameters parameters = method.parameters();
+        if (method.isWrite()) {
+            table.write(
+                    name,
+                    method.arity(),
+                    (context, command, reply) -> write(method, parameters.read(command), context, command, reply),
+                    method::describe);
+        } else {
+            table.read(
+                    name,
+                    method.arity(),
+                    (context, command, reply) ->
+                            method.run(implementation, timers, context, null, parameters.read(command), reply),
+                    method::describe);
+        }
+    }
+
+    private void write(ServiceMethod method, Object[] arguments, WriteContext context, Command command, Reply reply)
+            throws IOException {
+        method.requireVersion(command, context.version());
+        method.run(implementation, timers, context, context, arguments, reply);
     }
 
     @Override
     public final void command(Applier applier, Command command) {
-        // Only a command that is being routed has a caller, so this check's errors never become a logged result.
-        if (applier.caller() != Caller.NONE) {
-            ServiceMethod method = service.find(command);
-            if (method != null) {
-                method.check(command);
-            }
+        ServiceMethod method = service.find(command);
+        // Only a command that is being routed has a caller, so the errors of its check never become a logged result.
+        if (method != null && applier.caller() != Caller.NONE) {
+            route(method, applier, command);
+        } else if (method != null && method.isWrite()) {
+            // Reading the arguments here, and not in the handler, makes the node stop if that fails.
+            Object[] arguments = method.parameters().readLogged(command, versions.newest());
+            applier.write((context, same, reply) -> write(method, arguments, context, same, reply), command);
+        } else {
+            commands.dispatch(applier, command);
         }
-        commands.dispatch(applier, command);
+    }
+
+    private void route(ServiceMethod method, Applier applier, Command command) {
+        method.check(command);
+        Command stored = method.parameters().storedForm(command);
+        if (stored == null) {
+            commands.dispatch(applier, command);
+        } else {
+            applier.replace(stored);
+        }
+    }
+
+    @Override
+    public final String schema() {
+        String known = schema;
+        if (known == null) {
+            known = ServiceSchema.of(service, implementation.getClass(), versions.newest())
+                    .toJson();
+            schema = known;
+        }
+        return known;
+    }
+
+    @Override
+    public final List<String> conflictsWith(String recorded, boolean hasOtherMembers) {
+        try {
+            return SchemaComparison.conflicts(
+                    ServiceSchema.parse(recorded), ServiceSchema.parse(schema()), versions.oldest(), hasOtherMembers);
+        } catch (JsonProcessingException e) {
+            return List.of("That program is no typed service, or was built with a newer version of Huck.");
+        }
     }
 
     @Override

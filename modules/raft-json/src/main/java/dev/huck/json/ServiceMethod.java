@@ -13,14 +13,15 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Retired;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.RewordedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,12 +42,17 @@ final class ServiceMethod {
 
     private final Method method;
     private final String name;
+    /** The command that the method's name in Java stands for, which differs from the stored name after a renaming. */
+    private final String currentName;
+
     private final boolean isWrite;
     private final boolean isAsynchronous;
     private final boolean returnsOptional;
     private final int since;
-    private final ValueCodec[] parameters;
-    private final Arity arity;
+    /** The first version without the method; 0 if the method is not retired. */
+    private final int retired;
+
+    private final MethodParameters parameters;
 
     /** Null if the method returns nothing. */
     private final @Nullable ValueCodec result;
@@ -57,10 +63,8 @@ final class ServiceMethod {
     /** Checks a method, and throws {@link IllegalArgumentException} if it can't be supported. */
     ServiceMethod(Class<?> service, Method method) {
         this.method = method;
-        name = method.getName().toLowerCase(Locale.ROOT);
-        if (!name.matches("\\w+") || TRANSACTION_COMMANDS.contains(name)) {
-            throw new IllegalArgumentException("'" + name + "' can't be the name of a command: rename the method");
-        }
+        name = commandName(StoredNames.of(method));
+        currentName = commandName(method.getName());
         if (method.getTypeParameters().length > 0) {
             throw new IllegalArgumentException("it has type parameters: name the types");
         }
@@ -69,19 +73,24 @@ final class ServiceMethod {
         }
         isWrite = method.isAnnotationPresent(Write.class);
         since = SinceModule.since(method);
+        retired = method.isAnnotationPresent(Retired.class)
+                ? method.getAnnotation(Retired.class).value()
+                : 0;
+        if (method.isAnnotationPresent(Retired.class) && (!isWrite || retired <= since)) {
+            throw new IllegalArgumentException(
+                    isWrite ? "@Retired needs the service's next version" : "a read needs no @Retired: just remove it");
+        }
 
         TypeFactory types = ValueCodec.JSON.getTypeFactory();
         TypeBindings bindings = types.constructType(service)
                 .findSuperType(method.getDeclaringClass())
                 .getBindings();
-        parameters = Arrays.stream(method.getGenericParameterTypes())
-                .map(type -> new ValueCodec(types.resolveMemberType(type, bindings)))
-                .toArray(ValueCodec[]::new);
-        int required = parameters.length;
-        while (required > 0 && parameters[required - 1].isOptional()) {
-            required--;
-        }
-        arity = Arity.arity(required, parameters.length);
+        parameters = new MethodParameters(
+                method,
+                name,
+                Arrays.stream(method.getGenericParameterTypes())
+                        .map(type -> types.resolveMemberType(type, bindings))
+                        .toList());
 
         JavaType returned = types.resolveMemberType(method.getGenericReturnType(), bindings);
         isAsynchronous = returned.hasRawClass(CompletionStage.class) || returned.hasRawClass(CompletableFuture.class);
@@ -91,6 +100,14 @@ final class ServiceMethod {
                 ? null
                 : new ValueCodec(returnsOptional ? value.getContentType() : value);
         Arrays.stream(method.getExceptionTypes()).forEach(this::declare);
+    }
+
+    private static String commandName(String javaName) {
+        String name = javaName.toLowerCase(Locale.ROOT);
+        if (!name.matches("\\w+") || TRANSACTION_COMMANDS.contains(name)) {
+            throw new IllegalArgumentException("'" + name + "' can't be the name of a command: rename the method");
+        }
+        return name;
     }
 
     private void declare(Class<?> exception) {
@@ -148,13 +165,18 @@ final class ServiceMethod {
         return method.getName();
     }
 
-    /** Returns the command's name. */
+    /** Returns the names of the commands that call this method: the stored name, and the new one after a renaming. */
+    List<String> names() {
+        return name.equals(currentName) ? List.of(name) : List.of(name, currentName);
+    }
+
+    /** Returns the name of the command in the log. */
     String name() {
         return name;
     }
 
     Arity arity() {
-        return arity;
+        return parameters.arity();
     }
 
     boolean isWrite() {
@@ -167,130 +189,77 @@ final class ServiceMethod {
 
     int newestVersion() {
         return IntStream.concat(
-                        Arrays.stream(parameters).mapToInt(ValueCodec::newestVersion),
+                        IntStream.of(retired, parameters.newestVersion(), result == null ? 1 : result.newestVersion()),
                         exceptions.stream().mapToInt(ExceptionCodec::newestVersion))
-                .reduce(Math.max(since, result == null ? 1 : result.newestVersion()), Math::max);
+                .reduce(since, Math::max);
     }
 
     CommandSpec describe(CommandSpec spec) {
         String summary = isWrite
                 ? method.getAnnotation(Write.class).value()
                 : method.getAnnotation(Read.class).value();
-        return spec.help(summary, syntax());
+        return spec.help(summary, parameters.syntax());
     }
 
-    private String[] syntax() {
-        return IntStream.range(0, parameters.length)
-                .mapToObj(i -> i < arity.least() ? parameterName(i) : "[" + parameterName(i) + "]")
-                .toArray(String[]::new);
+    ServiceSchema.Write describeIn(ServiceSchema schema) {
+        return new ServiceSchema.Write(
+                name,
+                method.getName(),
+                since,
+                retired,
+                parameters.describeIn(schema),
+                result == null ? ServiceSchema.NO_TYPE : schema.add(result.type()),
+                exceptions.stream()
+                        .map(each -> new ServiceSchema.Part(
+                                each.code(), schema.add(ValueCodec.JSON.constructType(each.type())), 1))
+                        .toList());
     }
 
-    private String parameterName(int position) {
-        Parameter parameter = method.getParameters()[position];
-        return parameter.isNamePresent() ? parameter.getName() : "argument" + (position + 1);
+    MethodParameters parameters() {
+        return parameters;
     }
 
     Command toCommand(@Nullable Object[] arguments) {
-        Object[] words = new Object[parameters.length];
-        for (int i = 0; i < words.length; i++) {
-            Object argument = arguments[i];
-            if (argument == null) {
-                throw new NullPointerException("'" + parameterName(i) + "' of " + method.getName()
-                        + " is null: declare it as an Optional if it may be missing");
-            }
-            try {
-                words[i] = parameters[i].toArgument(argument);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "'" + parameterName(i) + "' of " + method.getName() + " can't be sent: " + e.getMessage(), e);
-            }
-        }
-        return Command.of(name, words);
+        return parameters.toCommand(arguments);
     }
 
-    /** Checks a command before it is logged. The error names the parameter. */
+    /** Checks a command that is being routed. */
     void check(Command command) {
-        if (!arity.accepts(command.count())) {
-            throw new CommandException(
-                    CommandException.wrongNumberOfArguments(command).getMessage() + ": use "
-                            + (name.toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax())).strip());
+        if (retired != 0) {
+            throw new CommandException("ERR the command '" + command.name() + "' is retired");
         }
-        for (int i = 0; i < command.count(); i++) {
-            try {
-                parameters[i].checkArgument(command, i);
-            } catch (IllegalArgumentException e) {
-                throw invalid(i, e);
-            }
-            if (isWrite && !parameters[i].acceptsAnything()) {
-                argument(command, i);
-            }
-        }
-    }
-
-    private Object argument(Command command, int position) {
-        try {
-            return parameters[position].fromArgument(command, position, Integer.MAX_VALUE);
-        } catch (IllegalArgumentException e) {
-            throw invalid(position, e);
-        }
-    }
-
-    private CommandException invalid(int position, IllegalArgumentException reason) {
-        return new CommandException(
-                "ERR invalid '" + parameterName(position) + "' for '" + name + "': " + reason.getMessage());
-    }
-
-    /**
-     * Reads an argument of a logged write. Nodes compare the error, so its text depends neither on the names of
-     * parameters, nor on Jackson, nor on whether this node knows what a newer version has added.
-     */
-    private Object loggedArgument(Command command, int position, int version) {
-        try {
-            return parameters[position].fromArgument(command, position, version);
-        } catch (IllegalArgumentException e) {
-            throw new CommandException("ERR argument " + (position + 1) + " of '" + name + "' is invalid in version "
-                    + version + " of the service; additions work once all nodes are upgraded");
-        }
+        parameters.check(command, isWrite);
     }
 
     /** Checks that a timer's command can run in a version. The error may become the result of a logged write. */
     void checkScheduled(Command command, int version) {
-        if (version < since) {
-            throw new CommandException("ERR '" + name + "' works once all nodes are upgraded to version " + since);
-        }
-        if (!arity.accepts(command.count())) {
-            throw CommandException.wrongNumberOfArguments(command);
-        }
-        for (int i = 0; i < command.count(); i++) {
-            if (version == Integer.MAX_VALUE) {
-                argument(command, i);
-            } else {
-                loggedArgument(command, i, version);
-            }
-        }
+        parameters.read(command);
+        requireVersion(command, version);
     }
 
-    /** Runs a command on the implementation; {@code write} is null for a read. */
+    /** Refuses a write that uses an addition of a later version, with the error that nodes without the addition compare. */
+    void requireVersion(Command command, int version) {
+        if (version < since) {
+            throw new RewordedException(
+                    tooEarly(), String.valueOf(CommandException.unknown(command).getMessage()));
+        }
+        parameters.requireVersion(command, version);
+    }
+
+    private String tooEarly() {
+        return "ERR '" + name + "' works once all nodes are upgraded to version " + since;
+    }
+
+    /** Runs a call on the implementation; {@code write} is null for a read. */
     void run(
             Object implementation,
             ServiceTimers timers,
             ReadContext read,
             @Nullable WriteContext write,
-            Command command,
+            Object[] arguments,
             Reply reply)
             throws IOException {
         int version = write == null ? Integer.MAX_VALUE : write.version();
-        if (version < since) {
-            throw CommandException.unknown(command);
-        }
-        Object[] arguments = new Object[parameters.length];
-        for (int i = 0; i < arguments.length; i++) {
-            if (i >= command.count()) {
-                arguments[i] = Optional.empty();
-            } else {
-                arguments[i] = write == null ? argument(command, i) : loggedArgument(command, i, version);
-            }
-        }
         Object value;
         CallContext context = CallContext.begin(read, write, timers);
         try {
@@ -367,7 +336,6 @@ final class ServiceMethod {
             }
         }
         boolean isTooEarly = since > 1 && error.startsWith("ERR unknown command");
-        return new CommandException(
-                isTooEarly ? "ERR '" + name + "' works once all nodes are upgraded to version " + since : error);
+        return new CommandException(isTooEarly ? tooEarly() : error);
     }
 }

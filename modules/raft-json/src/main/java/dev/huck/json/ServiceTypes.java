@@ -203,6 +203,19 @@ final class ServiceTypes {
 
     /** Returns the oldest version of the service that can read a valid value. */
     static int versionNeeded(JavaType type, JsonNode value) {
+        return versionNeeded(type, value, 1);
+    }
+
+    /** Whether a value has a component, constant or subclass that this program lacks. */
+    static boolean hasUnknownPart(JavaType type, JsonNode value) {
+        return versionNeeded(type, value, Integer.MAX_VALUE) == Integer.MAX_VALUE;
+    }
+
+    /** @param ofUnknownPart the version that a part needs which the type lacks */
+    private static int versionNeeded(JavaType type, JsonNode value, int ofUnknownPart) {
+        if (value.isNull()) {
+            return 1;
+        }
         Class<?> raw = type.getRawClass();
         int needed = 1;
         if (SealedInterfaces.isSealed(raw)) {
@@ -210,27 +223,32 @@ final class ServiceTypes {
             if (implementation != null) {
                 needed = Math.max(
                         SealedInterfaces.since(raw, implementation),
-                        versionNeeded(subtype(type, implementation), SealedInterfaces.content(value)));
+                        versionNeeded(subtype(type, implementation), SealedInterfaces.content(value), ofUnknownPart));
+            } else {
+                needed = ofUnknownPart;
             }
         } else if (raw.isEnum()) {
             Field constant = constant(raw, value);
-            needed = constant == null ? 1 : SinceModule.since(constant);
+            needed = constant == null ? ofUnknownPart : SinceModule.since(constant);
         } else if (raw.isRecord()) {
             for (Map.Entry<String, JsonNode> component : value.properties()) {
                 Field field = member(raw, component.getKey());
                 if (field != null) {
                     needed = Math.max(needed, SinceModule.since(field));
-                    needed = Math.max(needed, versionNeeded(typeOf(field, type), component.getValue()));
+                    needed = Math.max(needed, versionNeeded(typeOf(field, type), component.getValue(), ofUnknownPart));
+                } else {
+                    needed = Math.max(needed, ofUnknownPart);
                 }
             }
         } else if (type.isReferenceType()) {
-            needed = versionNeeded(type.getContentType(), value);
+            needed = versionNeeded(type.getContentType(), value, ofUnknownPart);
         } else if (type.isContainerType()) {
             for (Iterator<String> keys = value.fieldNames(); keys.hasNext(); ) {
-                needed = Math.max(needed, versionNeeded(type.getKeyType(), TextNode.valueOf(keys.next())));
+                needed = Math.max(
+                        needed, versionNeeded(type.getKeyType(), TextNode.valueOf(keys.next()), ofUnknownPart));
             }
             for (JsonNode element : value) {
-                needed = Math.max(needed, versionNeeded(type.getContentType(), element));
+                needed = Math.max(needed, versionNeeded(type.getContentType(), element, ofUnknownPart));
             }
         }
         return needed;

@@ -127,6 +127,10 @@ final class ValueCodec {
                 .build();
     }
 
+    JavaType type() {
+        return type;
+    }
+
     int newestVersion() {
         return newestVersion;
     }
@@ -200,22 +204,17 @@ final class ValueCodec {
     }
 
     /**
-     * Reads an argument as the given version of the service does.
+     * Reads an argument.
      *
      * @throws IllegalArgumentException if the argument is invalid; the message says why
      */
-    Object fromArgument(Command command, int position, int version) {
+    Object fromArgument(Command command, int position) {
         try {
-            Object value =
-                    switch (form) {
-                        case STRING -> command.string(position);
-                        case INTEGER -> narrow(command.integer(position));
-                        case BYTES, BOOLEAN, TEXT, JSON -> decode(command.bytes(position), argumentReader);
-                    };
-            if (version < newestVersion && ServiceTypes.versionNeeded(type, tree(command, position)) > version) {
-                throw new IllegalArgumentException("it needs a newer version than " + version);
-            }
-            return value;
+            return switch (form) {
+                case STRING -> command.string(position);
+                case INTEGER -> narrow(command.integer(position));
+                case BYTES, BOOLEAN, TEXT, JSON -> decode(command.bytes(position), argumentReader);
+            };
         } catch (CommandException e) {
             throw new IllegalArgumentException("it is not an integer or out of range", e);
         } catch (IOException e) {
@@ -251,6 +250,25 @@ final class ValueCodec {
         return form == Form.TEXT
                 ? TextNode.valueOf(command.string(position))
                 : ExactJsonTree.read(command.bytes(position), ArgumentLimits.MAX_DEPTH);
+    }
+
+    /** Whether a valid argument uses what a version after the given one has added. */
+    boolean needsVersionAbove(int version, Command command, int position) {
+        try {
+            return version < newestVersion && ServiceTypes.versionNeeded(type, tree(command, position)) > version;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(describe(e), e);
+        }
+    }
+
+    /** Whether an argument is well-formed, and has a component, constant or subclass that this program lacks. */
+    boolean hasUnknownPart(Command command, int position) {
+        try {
+            return (form == Form.TEXT || form == Form.JSON)
+                    && ServiceTypes.hasUnknownPart(type, tree(command, position));
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private JsonNode tree(Command command, int position) throws IOException {

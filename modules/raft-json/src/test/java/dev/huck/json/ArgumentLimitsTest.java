@@ -106,7 +106,7 @@ class ArgumentLimitsTest {
 
     private static void assertAccepted(String field, String json) {
         EVERYTHING.checkArgument(call(field, json), 0);
-        assertInstanceOf(Everything.class, EVERYTHING.fromArgument(call(field, json), 0, 1));
+        assertInstanceOf(Everything.class, EVERYTHING.fromArgument(call(field, json), 0));
     }
 
     private static void assertRefused(String reason, String field, String json) {
@@ -224,9 +224,9 @@ class ArgumentLimitsTest {
     void loggedWriteIsNotLimited() {
         assertEquals(
                 new BigDecimal("1e-200000000"),
-                codec(BigDecimal.class).fromArgument(Command.of("a", "1e-200000000"), 0, 1));
-        assertEquals("\uFFFD", codec(String.class).fromArgument(Command.of("a", (Object) new byte[] {-1}), 0, 1));
-        assertInstanceOf(Node.class, codec(Node.class).fromArgument(Command.of("a", chain(70)), 0, 1));
+                codec(BigDecimal.class).fromArgument(Command.of("a", "1e-200000000"), 0));
+        assertEquals("\uFFFD", codec(String.class).fromArgument(Command.of("a", (Object) new byte[] {-1}), 0));
+        assertInstanceOf(Node.class, codec(Node.class).fromArgument(Command.of("a", chain(70)), 0));
     }
 
     static final class State {
@@ -260,7 +260,7 @@ class ArgumentLimitsTest {
             codec.checkArgument(deepest, 0);
             State state = new State();
             JsonStateCodec snapshots = new JsonStateCodec(state);
-            state.trees.add((Node) codec.fromArgument(deepest, 0, 1));
+            state.trees.add((Node) codec.fromArgument(deepest, 0));
             return restored(state, snapshots);
         });
         Thread thread = new Thread(null, task, "half-stack", 512 * 1024);
@@ -279,7 +279,7 @@ class ArgumentLimitsTest {
         ValueCodec maps = new ValueCodec(ValueCodec.JSON.constructType(new TypeReference<Map<String, Integer>>() {}));
         Command command = Command.of("call", maps.toArgument(colliding));
         assertThrows(IllegalArgumentException.class, () -> maps.checkArgument(command, 0));
-        assertEquals(colliding, maps.fromArgument(command, 0, 1));
+        assertEquals(colliding, maps.fromArgument(command, 0));
         for (Map<String, Integer> keys :
                 List.of(colliding, Map.of(HALF_EMOJI, 1), Map.of("😀é\\" + "😀".substring(1), 1))) {
             State state = new State();

@@ -151,7 +151,12 @@ class FormerNamesTest {
     }
 
     private static Object read(Class<?> type, String argument, int version) {
-        return codec(type).fromArgument(Command.of("call", argument), 0, version);
+        Command call = Command.of("call", argument);
+        Object value = codec(type).fromArgument(call, 0);
+        if (codec(type).needsVersionAbove(version, call, 0)) {
+            throw new IllegalArgumentException("it needs a newer version");
+        }
+        return value;
     }
 
     private static @Nullable String stored(Class<?> type, String argument) {

@@ -103,7 +103,12 @@ class SealedInterfacesTest {
     }
 
     private static Object read(Class<?> type, String json, int version) {
-        return codec(type).fromArgument(Command.of("call", json), 0, version);
+        Command call = Command.of("call", json);
+        Object value = codec(type).fromArgument(call, 0);
+        if (codec(type).needsVersionAbove(version, call, 0)) {
+            throw new IllegalArgumentException("it needs a newer version than " + version);
+        }
+        return value;
     }
 
     private static String refusal(Class<?> type, String json, int version) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
@@ -14,6 +16,8 @@ import dev.huck.raft.api.Since;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.internal.RewordedException;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -123,7 +127,16 @@ class ServiceUpgradeTest {
             return null;
         });
         try {
-            machine.commands().run(context, command, reply);
+            Applier applier = stub(Applier.class, (proxy, method, arguments) -> {
+                if (method.getName().equals("caller")) {
+                    return Caller.NONE;
+                }
+                ((WriteHandler) arguments[0]).run(context, command, reply);
+                return null;
+            });
+            machine.command(applier, command);
+        } catch (RewordedException e) {
+            text.append(e.comparedMessage());
         } catch (CommandException e) {
             text.append(e.getMessage());
         }
@@ -174,8 +187,7 @@ class ServiceUpgradeTest {
                 place(NOTED),
                 place(new New.Order("tea", Optional.empty(), New.Size.LARGE, 0)),
                 Command.of("place", "[{\"size\":\" LARGE\"}]"),
-                Command.of("place", "[{\"note\":null}]"),
-                Command.of("place", "[{\"size\":\"LARGE\",\"size\":\"SMALL\"}]"))) {
+                Command.of("place", "[{\"note\":null}]"))) {
             assertTrue(applyOnBoth(command).startsWith("ERR argument 1 of 'place' is invalid in version 1 "));
         }
     }

@@ -52,6 +52,21 @@ public final class CommandTable {
         }
     }
 
+    private record RetiredEntry(WriteHandler handler) implements TableEntry {
+        @Override
+        public void dispatch(Applier applier, Command command) {
+            if (applier.caller() != Caller.NONE) {
+                throw new CommandException("ERR the command '" + command.name() + "' is retired");
+            }
+            applier.write(handler, command);
+        }
+
+        @Override
+        public void run(WriteContext context, Command command, Reply reply) throws IOException {
+            handler.run(context, command, reply);
+        }
+    }
+
     private record ReadEntry(ReadHandler handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
@@ -294,6 +309,20 @@ public final class CommandTable {
         public Builder write(String name, Arity arity, WriteHandler handler, UnaryOperator<CommandSpec> describe) {
             return add(
                     describe.apply(CommandSpec.of(name, arity, "write")), new WriteEntry(around.apply(handler), false));
+        }
+
+        /**
+         * Adds a write that the next release will remove. Clients can't send it any more, but the log's entries are still
+         * executed. Add a {@linkplain Machine#versions version} in the same release, so that every node takes a snapshot
+         * after the last such entry.
+         *
+         * @param name the command's name, in lower case
+         * @param arity the number of arguments
+         * @param handler executes the command as before
+         * @return this
+         */
+        public Builder retired(String name, Arity arity, WriteHandler handler) {
+            return add(CommandSpec.of(name, arity, "write").help("Retired."), new RetiredEntry(around.apply(handler)));
         }
 
         /**

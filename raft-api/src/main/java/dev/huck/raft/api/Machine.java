@@ -37,7 +37,8 @@ public interface Machine {
      *
      * @param applier receives the functions that change data, read data or reply
      * @param command the command; immutable, so you may keep it
-     * @throws CommandException to reject the command; the client gets the message as an error reply
+     * @throws CommandException to reject the command; the client gets the message as an error reply. If the log has a
+     *     write that this method would not accept, the node stops, because an earlier program has accepted that write
      */
     void command(Applier applier, Command command);
 
@@ -105,8 +106,8 @@ public interface Machine {
     /**
      * The command versions that this state machine supports, for rolling upgrades. If a command behaves differently in
      * version 2, check {@link WriteContext#version}. The cluster raises the version in use, through the log, once every
-     * member supports the newer version, so all nodes switch at the same entry. The version is never lowered. Called on
-     * a new instance.
+     * member supports the newer version, so all nodes switch at the same entry. The version is never lowered. When it rises,
+     * every node takes a snapshot, after which a program may drop the older versions. Called on a new instance.
      *
      * @return the versions; only 1 by default
      */

@@ -11,6 +11,9 @@ import java.lang.annotation.Target;
  * component, an enum's constant, a subclass of a sealed interface, or a field of an exception or of the state. The
  * highest number is the newest {@linkplain Machine#versions version} that the service supports.
  *
+ * <p>On a last parameter, which must be an {@code Optional}, it marks that parameter as added. On the service's interface,
+ * it names the oldest version that the program still supports; see {@link Retired}.
+ *
  * <p>Until every member supports that version, new nodes execute writes as the old nodes do: they refuse a call that
  * uses the addition, and leave the addition out of results. A component or field that is null, zero, false or an empty
  * {@code Optional} counts as not used.

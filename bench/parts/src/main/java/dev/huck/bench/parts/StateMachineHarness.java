@@ -23,7 +23,7 @@ import java.util.List;
  */
 final class StateMachineHarness {
     private final Machine machine;
-    private final WriteExecutor pass = new WriteExecutor();
+    private final WriteExecutor pass = new WriteExecutor(() -> "");
     private final RecordingApplier applier = new RecordingApplier();
     private final AppliedWriteContext context = new AppliedWriteContext();
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
@@ -48,6 +48,7 @@ final class StateMachineHarness {
 
     private void apply(LogEntry entry) throws StateMachineFault {
         EntryCommandReader commands = LogEntryCodec.reader(entry.payload());
+        pass.beginEntry(entry);
         context.beginEntry(
                 entry.index(),
                 entry.term(),

@@ -1,6 +1,5 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -85,16 +84,7 @@ final class RatisAgreedConfiguration {
      */
     void requireSupportAtStart(@Nullable Configuration logged) {
         versionAtStart = logged == null ? 0 : logged.machine();
-        Configuration latest = logged == null ? configuration : logged;
-        if (!latest.members().isEmpty() && !machine.contains(latest.machine())) {
-            String known =
-                    latest.machine() > machine.newest() ? "up to " + machine.newest() : "from " + machine.oldest();
-            throw new HuckException.StartFailed(
-                    "ERR the cluster uses version " + latest.machine()
-                            + " of the machine's commands, and this build knows them " + known
-                            + ": start it with the build that the others run",
-                    null);
-        }
+        (logged == null ? configuration : logged).requireSupport(machine);
     }
 
     /**

@@ -196,6 +196,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     }
 
     @Override
+    public void requestPersist() {
+        requireWired(parts).snapshots().persist();
+    }
+
+    @Override
     public void snapshotSaved(LogPosition position) {
         requireWired(parts).snapshots().saved(position);
     }

@@ -297,7 +297,7 @@ final class LogReplicator {
                 && (peer.next != peer.oversizedIndex || peer.inflight.isEmpty())
                 && peer.inflightBytes < Math.min(peer.window, raft.limits.windowBytes())
                 && peer.inflight.size() < raft.limits.windowMessages()) {
-            if (peer.next <= raft.log.base().index()) {
+            if (peer.next <= raft.log.base().index() || mustSkipOldEntries(peer)) {
                 beginSnapshot(peer);
                 return;
             }
@@ -309,6 +309,14 @@ final class LogReplicator {
                 sendEntries(peer, entries);
             }
         }
+    }
+
+    /** Whether a peer has an empty log, and a program that may not support the first entries of this node's log. */
+    private boolean mustSkipOldEntries(PeerProgress peer) {
+        Member member = peer.next == 1 ? raft.configuration().member(peer.peer) : null;
+        return member != null
+                && member.versions().machineMin() > 1
+                && raft.applyScheduler.snapshot().index() > 0;
     }
 
     /** Handles entries that were read from the log store for a peer. This class uses negative read tokens. */
@@ -561,7 +569,7 @@ final class LogReplicator {
      * that is sending the fewest snapshots, and this leader itself only as a last resort.
      */
     private long chooseSnapshotSource(PeerProgress peer) {
-        if (!raft.snapshotsFromMembers || !supportsProtocol2(peer)) {
+        if (!raft.snapshotsFromMembers || !supportsProtocol2(peer) || mustSkipOldEntries(peer)) {
             return raft.self;
         }
         return peers.stream()

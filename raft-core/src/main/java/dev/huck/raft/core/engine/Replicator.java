@@ -108,6 +108,9 @@ public interface Replicator {
         return false;
     }
 
+    /** Asks for {@link ReplicatedMachine#persistState}, as a grown log does, unless a snapshot is being taken. */
+    default void requestPersist() {}
+
     // ---- notifications from the state machine
 
     /**

@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.group.ReplicaRecord;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +234,9 @@ final class LocalReplica {
             } catch (HuckException.StorageFailed | IOException e) {
                 return () -> failNode(e);
             } catch (RuntimeException | LinkageError e) {
-                return () -> failedToOpen(e);
+                return e instanceof HuckException refusal && IncompatibleProgramException.isCauseOf(e)
+                        ? () -> refuseProgram(refusal)
+                        : () -> failedToOpen(e);
             } finally {
                 MDC.remove(ReplicaIdentity.LOG_KEY);
             }
@@ -264,6 +267,14 @@ final class LocalReplica {
             LOG.debug("cause:", cause);
         }
         problem = message;
+    }
+
+    /** The whole node stops, so that a rolling upgrade ends at its first node, before the group loses its majority. */
+    private void refuseProgram(HuckException refusal) {
+        isBusy = false;
+        failedAt = directory.now();
+        problem = ApplicationErrors.message(refusal);
+        supervisor.failNode(refusal);
     }
 
     private void failNode(Throwable cause) {

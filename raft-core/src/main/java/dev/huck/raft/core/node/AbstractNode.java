@@ -13,6 +13,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
@@ -126,6 +127,17 @@ public abstract class AbstractNode implements Node, Gateway {
     /** Returns this node as the replica of its group. */
     public final RunningReplica asReplica() {
         return new ReplicaView();
+    }
+
+    /** Whether this node has applied a state that knows its program's versions and schema. For tests. */
+    public final boolean isProgramAnnounced() {
+        NodeStatus status = status();
+        VersionRange own = clients().runner().versions();
+        return clients().runner().isSchemaAnnounced()
+                && status.members().stream()
+                        .anyMatch(member -> member.storeId() == status.storeId()
+                                && (member.machine().equals(own)
+                                        || host().options().protocolMax() != 0));
     }
 
     @Override

@@ -252,6 +252,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         backups = openBackups(cluster, opened.runner());
         if (backups != null) {
             opened.runner().onCommitted(backups::onCommitted);
+            opened.runner().onOutcomes(backups::onOutcomes);
         }
         boot.accept(opened.runner());
         return opened.runner();

@@ -35,7 +35,14 @@ public final class SnapshotScheduler {
     /** Records the growth of the log in bytes, and starts a snapshot if the threshold is reached. */
     public synchronized void onLogGrown(int by) {
         bytes += by;
-        if (bytes >= intervalBytes.getAsLong() && !saving) {
+        if (bytes >= intervalBytes.getAsLong()) {
+            persist();
+        }
+    }
+
+    /** Starts a snapshot, or a marker of a state on disk, unless one is being saved. */
+    public synchronized void persist() {
+        if (!saving) {
             saving = true;
             isSavingMarker = machine.isOnDisk();
             machine.persistState();

@@ -9,6 +9,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveRun;
+import dev.huck.raft.core.platform.archive.ArchivedOutcomes;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -84,6 +85,7 @@ final class ArchiveReplay {
         }
         if (lastIndex > base.index()) {
             readDecisions(replayer, base.index());
+            replayer.expect(ArchivedOutcomes.read(archive, base.index() + 1));
             ArchiveRun run = ArchiveRun.read(archive, base.index() + 1, entry -> replay(entry, replayer, state));
             if (run.next() <= lastIndex) {
                 throw new IOException("the archive has changed during the restore: " + run.describeBreak());

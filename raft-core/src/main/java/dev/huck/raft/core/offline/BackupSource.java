@@ -3,6 +3,7 @@ package dev.huck.raft.core.offline;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -10,6 +11,8 @@ import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.SchemaTable;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
@@ -60,8 +63,9 @@ public record BackupSource(Path path) {
     public Optional<Command> loadIntoMachine(BackupFile backup, Machine machine) throws IOException {
         try {
             backup.read(in -> load(in, machine));
+            requireVersion(backup.info().configuration().machine(), machine.versions());
             return machine.afterBackup();
-        } catch (CorruptSnapshotException e) {
+        } catch (CorruptSnapshotException | HuckException.StartFailed e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw unreadable(e);
@@ -72,12 +76,23 @@ public record BackupSource(Path path) {
     void loadForReplay(BackupFile backup, ReplicatedState state) {
         try {
             state.loadForReplay(backup, in -> loadMachine(in, state.machine()));
+            SchemaTable.check(state.machine(), state.clients().schemas().recorded(), false);
         } catch (IOException | RuntimeException e) {
             throw unreadable(e);
         }
     }
 
+    private void requireVersion(int inUse, VersionRange program) {
+        if (!program.contains(inUse)) {
+            throw refused("it has version " + inUse + " of the machine's commands, and this program supports only "
+                    + program + ". Restore it with a program that supports version " + inUse + ", and upgrade then");
+        }
+    }
+
     private HuckException unreadable(Exception cause) {
+        if (cause instanceof IncompatibleProgramException) {
+            return refused(String.valueOf(cause.getMessage()));
+        }
         LOG.debug("the machine can't read the backup", cause);
         return refused("this program can't read it, so it may be of another program, or of a newer version of this"
                 + " one (" + cause + ")");
@@ -85,7 +100,7 @@ public record BackupSource(Path path) {
 
     /** Reads the content of a snapshot into a new state machine, and fails unless the state machine reads all of it. */
     public static void load(DataInput in, Machine machine) throws IOException {
-        ReplicatedClientState.read(in);
+        SchemaTable.check(machine, ReplicatedClientState.read(in).schemas().recorded(), false);
         loadMachine(in, machine);
     }
 

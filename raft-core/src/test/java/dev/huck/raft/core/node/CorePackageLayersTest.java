@@ -44,7 +44,7 @@ class CorePackageLayersTest {
             platform.logging platform.env platform.storage platform.memory platform.jvm platform.archive
             consensus consensus.invariant
             engine engine.reply
-            server.acl server.catalog server.session server.machine server.divergence server.queue server.pubsub
+            server.acl server.catalog server.session server.program server.machine server.divergence server.queue server.pubsub
             server.blocking server.forwarding server.apply server.connection server.command
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
             replica.proposal replica.blocking replica.forwarding replica.loop

@@ -36,6 +36,7 @@ class NoThreadBlockingCallsTest {
             "AbstractNode.java",
             "LargeStackThread.java",
             "LeaderTaskRunner.java",
+            "LeaderTasks.java",
             "GroupBackupCommand.java",
             "ScheduledBackups.java",
             "BackupWriter.java");

@@ -3,6 +3,7 @@ package dev.huck.raft.core.testing;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -30,8 +31,6 @@ public final class FaultyCounterMachine implements Machine {
 
     /** Whether the commands that simulate errors outside the state, such as I/O errors, fail. */
     private final BooleanSupplier broken;
-
-    private boolean routed;
 
     public FaultyCounterMachine(BooleanSupplier broken) {
         this.broken = broken;
@@ -124,9 +123,8 @@ public final class FaultyCounterMachine implements Machine {
                         },
                         Reply::integer);
             case "forgetful" -> {
-                // Declares a write the first time it is called, for routing, and never again.
-                if (!routed) {
-                    routed = true;
+                // Declares a write only for routing.
+                if (applier.caller() != Caller.NONE) {
                     applier.write(context -> ++count, Reply::integer);
                 }
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
 class ReconfigurationIT {
-    private static final Object NEWEST_PROTOCOL = 4L;
+    private static final Object NEWEST_PROTOCOL = 5L;
 
     @TempDir
     Path folder;

@@ -72,7 +72,7 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     private boolean mustBeComplete;
     private boolean wasDelivered;
-    private boolean hasError;
+    private @Nullable String lastError;
 
     /**
      * Creates a guard for the replies of replicated commands.
@@ -104,7 +104,7 @@ public final class ExactlyOneReplyGuard implements Reply {
     public void begin(@Nullable ReplySink to) {
         sink = to;
         isRead = false;
-        hasError = false;
+        lastError = null;
         missingElements = 1;
         hash = 0;
         settled = false;
@@ -126,7 +126,12 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** Whether the last reply is or contains an error. */
     public boolean hasError() {
-        return hasError;
+        return lastError != null;
+    }
+
+    /** Returns the last error in the current reply; null if there is none. */
+    public @Nullable String lastError() {
+        return lastError;
     }
 
     /** Whether the reply has a receiver. */
@@ -331,7 +336,7 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** An error has the same result hash whether it was thrown or written. */
     private void error(String message, Consumer<ReplySink> call) {
-        hasError = true;
+        lastError = message;
         mixIntoHash(ERROR, message);
         alternate = hash;
         write(0, call);

@@ -2,6 +2,8 @@ package dev.huck.raft.core.model.cluster;
 
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -174,6 +176,26 @@ public record Configuration(long index, List<Member> members, Settings settings,
         return members.stream().allMatch(member -> member.versions().protocolMin() <= protocol)
                 && joining.versions().machineMin() <= machine
                 && machine <= joining.versions().machineMax();
+    }
+
+    /**
+     * Refuses a program that does not support the version of the state machine's commands that is in use.
+     *
+     * @param program the program's versions
+     * @throws HuckException.StartFailed if this configuration has members, and the program lacks their version
+     */
+    public void requireSupport(VersionRange program) {
+        if (members.isEmpty() || program.contains(machine)) {
+            return;
+        }
+        throw new HuckException.StartFailed(
+                "ERR the cluster uses version " + machine + " of the machine's commands, and this build "
+                        + (machine > program.newest()
+                                ? "knows them up to " + program.newest()
+                                        + ": start it with the build that the others run"
+                                : "has dropped the versions before " + program.oldest() + ": first run a build that"
+                                        + " supports both on all nodes, until RAFT CONFIG shows the newer version"),
+                null);
     }
 
     /**

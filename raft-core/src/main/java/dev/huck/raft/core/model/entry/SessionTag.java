@@ -3,6 +3,7 @@ package dev.huck.raft.core.model.entry;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,17 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
      */
     public static Command carried(Command command) {
         return command.carried(CARRIED_NAME_INDEX);
+    }
+
+    /** Returns a command with the tag of {@code command}, which wraps another command. */
+    public static Command withCarried(Command command, Command carried) {
+        Object[] words = new Object[CARRIED_NAME_INDEX + 1 + carried.count()];
+        Arrays.setAll(
+                words,
+                i -> i < CARRIED_NAME_INDEX
+                        ? command.bytes(i)
+                        : i == CARRIED_NAME_INDEX ? carried.name() : carried.bytes(i - CARRIED_NAME_INDEX - 1));
+        return Command.of(ENGINE, words);
     }
 
     void encode(ByteBuffer out) {

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.node.backup;
 
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +18,8 @@ final class ArchiveQueue {
     private final long maxBytes;
     private final AtomicLong totalBytes;
     private final Deque<LogEntry> entries = new ArrayDeque<>();
+    private final List<OutcomeRecord> outcomes = new ArrayList<>();
+    private long outcomeBytes;
     private long bytes;
     private long lastIndex;
     private long oldestAddedAt;
@@ -54,6 +57,21 @@ final class ArchiveQueue {
             bytes -= dropped;
             totalBytes.addAndGet(-dropped);
         }
+    }
+
+    /** Adds outcomes, unless many are waiting: a restore does not check the entries whose outcomes are missing. */
+    synchronized void addOutcomes(List<OutcomeRecord> records) {
+        if (outcomeBytes < maxBytes / 16) {
+            outcomes.addAll(records);
+            records.forEach(record -> outcomeBytes += record.encodedLength() + (long) ENTRY_OVERHEAD_BYTES);
+        }
+    }
+
+    synchronized List<OutcomeRecord> drainOutcomes() {
+        List<OutcomeRecord> all = List.copyOf(outcomes);
+        outcomes.clear();
+        outcomeBytes = 0;
+        return all;
     }
 
     private static long size(LogEntry entry) {

@@ -64,7 +64,7 @@ final class BackupRetention {
             if (segment.first() <= oldestKept
                     && (!segment.equals(needed.get(segment.writer()))
                             || (isOlder(segment.file(), abandoned) && endsBy(segment, oldestKept)))) {
-                Files.deleteIfExists(segment.file());
+                segment.delete();
             }
         }
         try (Stream<Path> files = Files.list(archive.path())) {

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.node.backup;
 
+import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
@@ -11,6 +12,7 @@ import dev.huck.raft.core.platform.archive.ArchiveRun;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -31,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Writes a full backup when the newest one in the folder is too old, or is followed by a gap in the archived log. One
+ * Writes a full backup when the newest one in the folder is too old, has an older version of the commands, or is
+ * followed by a gap in the archived log. One
  * thread calls {@link #writeIfDue}.
  */
 final class BackupWriter {
@@ -53,6 +57,9 @@ final class BackupWriter {
     private final BooleanSupplier isStopped;
 
     private long checkedDiscontinuities;
+    /** A version of the state machine's commands that the newest backup is known to have. */
+    private int backedUpVersion;
+
     private @Nullable CompletableFuture<Long> pendingSnapshot;
     private volatile @Nullable Instant newestTime;
 
@@ -78,7 +85,26 @@ final class BackupWriter {
 
     /** Whether a backup may be due, judging by what was last seen in the folder. */
     boolean mayBeDue(long discontinuities) {
-        return pendingSnapshot != null || discontinuities != checkedDiscontinuities || isTooOld(admin.status());
+        NodeStatus status = admin.status();
+        return pendingSnapshot != null
+                || discontinuities != checkedDiscontinuities
+                || isTooOld(status)
+                || status.configuration().machine() > backedUpVersion;
+    }
+
+    /** Whether the version in use has risen since a backup, so that a restore would need a program with both versions. */
+    private boolean hasOlderVersion(ArchiveFolder.Backup backup, NodeStatus status) throws IOException {
+        ConfigurationInfo current = status.configuration();
+        if (current.machine() > backedUpVersion) {
+            try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
+                backedUpVersion = BackupFile.readHeader(file, backup.file().toString())
+                        .configuration()
+                        .machine();
+            } catch (CorruptSnapshotException | NoSuchFileException e) {
+                return false;
+            }
+        }
+        return current.machine() > backedUpVersion && status.appliedIndex() >= current.index();
     }
 
     private boolean isTooOld(NodeStatus status) {
@@ -111,7 +137,7 @@ final class BackupWriter {
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
             writeOrFreeSpace(archive, status.storeId(), mustCover, requested);
-        } else if (isTooOld(status)) {
+        } else if (newest == null || isTooOld(status) || hasOlderVersion(newest, status)) {
             writeOrFreeSpace(archive, status.storeId(), 0, requested);
         }
         if (canCover && pendingSnapshot == null) {

@@ -2,12 +2,16 @@ package dev.huck.raft.core.node.backup;
 
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import java.util.List;
 
 /** The scheduled backups of a node, or of one of its replicas. Thread-safe. */
 public interface Backups {
     /** Queues committed entries for the archive. Never waits. */
     void onCommitted(List<LogEntry> entries);
+
+    /** Queues the outcomes of applied entries for the archive. Never waits. */
+    void onOutcomes(List<OutcomeRecord> records);
 
     void start();
 

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.archive.ArchiveFiles;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.GroupArchive;
@@ -71,6 +72,11 @@ final class GroupBackups implements Backups {
         if (queue.isFilling() && archiveFailure == null) {
             node.wake();
         }
+    }
+
+    @Override
+    public void onOutcomes(List<OutcomeRecord> records) {
+        queue.addOutcomes(records);
     }
 
     @Override

@@ -1,11 +1,12 @@
 package dev.huck.raft.core.node.backup;
 
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.archive.ArchiveSegment;
+import dev.huck.raft.core.platform.archive.ArchivedOutcomes;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +80,11 @@ final class LogArchiver {
         unwritten = queue.drain();
         writeUnwritten();
         hasUnwritten = false;
+        ArchiveSegment current = segment;
+        List<OutcomeRecord> outcomes = current == null ? List.of() : queue.drainOutcomes();
+        if (current != null && !outcomes.isEmpty()) {
+            ArchivedOutcomes.append(current, outcomes);
+        }
     }
 
     private long findEnd() throws IOException {
@@ -105,7 +111,7 @@ final class LogArchiver {
                 for (ArchiveSegment old :
                         ArchiveFolder.list(ArchiveFolder.of(root, cluster)).segments()) {
                     if (old.writer() == writer && old.first() >= entry.index()) {
-                        Files.deleteIfExists(old.file());
+                        old.delete();
                     }
                 }
                 LOG.warn("the cluster has lost the archived entries {} to {}", entry.index(), next - 1);

@@ -5,6 +5,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.archive.ArchiveFolder;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
@@ -95,6 +96,11 @@ public final class ScheduledBackups implements Backups {
     @Override
     public void onCommitted(List<LogEntry> entries) {
         home.onCommitted(entries);
+    }
+
+    @Override
+    public void onOutcomes(List<OutcomeRecord> records) {
+        home.onOutcomes(records);
     }
 
     @Override

@@ -179,6 +179,12 @@ public record ArchiveSegment(Path file, long first, long writer) {
         return (int) checksum.getValue();
     }
 
+    /** Deletes the file, and the {@linkplain ArchivedOutcomes outcomes} beside it. */
+    public void delete() throws IOException {
+        Files.deleteIfExists(ArchivedOutcomes.fileOf(this));
+        Files.deleteIfExists(file);
+    }
+
     /** Describes the damage at which reading has ended. */
     public DirectoryDamage damage(End end) {
         return new DirectoryDamage(String.valueOf(file.getFileName()), end.next(), end.next(), "the record is damaged");

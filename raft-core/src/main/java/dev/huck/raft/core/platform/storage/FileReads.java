@@ -15,6 +15,17 @@ final class FileReads {
 
     private FileReads() {}
 
+    /** Reads a small file in the node's directory; returns no bytes if the file is missing or unreadable. */
+    static byte[] readIfPresent(Disk disk, String name) throws IOException {
+        if (!disk.list("").contains(name)) {
+            return new byte[0];
+        }
+        try (Disk.File file = disk.open(name)) {
+            byte[] bytes = new byte[(int) Math.min(file.length(), Integer.MAX_VALUE / 2)];
+            return tryReadFully(file, 0, bytes, 0, bytes.length) ? bytes : new byte[0];
+        }
+    }
+
     /**
      * Fills part of an array from a file, retrying after read errors. A sector that is still unreadable counts as
      * damage. If the whole disk fails, the damaged file can't be set aside either, so nothing is changed.

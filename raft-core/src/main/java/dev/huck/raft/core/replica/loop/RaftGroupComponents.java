@@ -148,13 +148,7 @@ final class RaftGroupComponents {
         this.raft = initial.start(limits, environment.random(), environment.nanoTime());
         SupportedVersions versions = SupportedVersions.of(
                 options.protocolMax(), machine.versions(), raft.configuration().machine());
-        if (raft.configuration().machine() > versions.machineMax()) {
-            throw new HuckException.StartFailed(
-                    "ERR the cluster uses version " + raft.configuration().machine()
-                            + " of the machine's commands, and this build knows them up to " + versions.machineMax()
-                            + ": start it with the build that the others run",
-                    null);
-        }
+        raft.configuration().requireSupport(machine.versions());
         raft.protocolMax(versions.protocolMax());
         if (environment.replica() != null) {
             raft.alignHeartbeats();

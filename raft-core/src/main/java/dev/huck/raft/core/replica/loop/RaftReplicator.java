@@ -107,6 +107,11 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public void requestPersist() {
+        group.mailbox.post((Runnable) () -> group.snapshotCoordinator.capture());
+    }
+
+    @Override
     public void applied(long index) {
         group.mailbox.post(new RaftEvent.Applied(index));
     }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.SchemaAnnouncement;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -84,7 +85,7 @@ public final class UnusedClusterMarker {
     }
 
     /**
-     * Whether a log entry shows that the cluster is in use: it holds a command, or a configuration with another member.
+     * Whether a log entry shows that the cluster is in use: it holds a client's command, or a configuration with another member.
      *
      * @param self the store id of the node that created the cluster
      */
@@ -94,6 +95,8 @@ public final class UnusedClusterMarker {
             case LogEntryCodec.CONFIGURATION ->
                 LogEntryCodec.configuration(entry.index(), entry.payload()).members().stream()
                         .anyMatch(member -> member.storeId() != self);
+            case LogEntryCodec.COMMANDS ->
+                !LogEntryCodec.commands(entry.payload()).stream().allMatch(SchemaAnnouncement::isAnnouncement);
             default -> true;
         };
     }

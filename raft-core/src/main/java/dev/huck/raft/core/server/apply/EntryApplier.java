@@ -2,30 +2,29 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClientRequest;
-import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.divergence.FailedStepResolver;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed entries: runs an entry's commands in order, with the entry's time and random seed. State machine
- * thread only.
+ * Passes a running node's committed entries to the {@link EntryExecutor}, and connects them to the node's clients and to
+ * the handling of failures. State machine thread only.
  */
-final class EntryApplier {
+final class EntryApplier implements EntryExecutor.Listener {
     private final ReplicatedState state;
     private final WriteResponder writes;
     private final ReplicationRequestDispatcher dispatcher;
@@ -34,14 +33,15 @@ final class EntryApplier {
     private final BlockedCommandWaker waker;
     private final StateMachineRebuilder rebuilder;
     private final FailedStepResolver failedSteps;
-    private final ApplyStepPolicies stepPolicies;
     private final WritesAwaitingReplay awaitingReplay;
     private final NodeMetrics metrics;
     private final ReplicatedStateListener listener;
-    private final AppliedWriteContext context;
+    private final EntryExecutor executor;
     private final StuckCommandDetector stuckCommandDetector = new StuckCommandDetector();
     /** The number of commands of the current entry that have run. */
     private int completedCommands;
+    /** The operations of this node's clients in the current entry, indexed by ordinal; null if there are none. */
+    private @Nullable ClientRequest @Nullable [] localOperations;
 
     /**
      * Creates an applier that continues after the state's applied index.
@@ -63,7 +63,7 @@ final class EntryApplier {
             BlockedCommandWaker waker,
             StateMachineRebuilder rebuilder,
             FailedStepResolver failedSteps,
-            ApplyStepPolicies stepPolicies,
+            WriteExecutor writeExecutor,
             WritesAwaitingReplay awaitingReplay,
             NodeMetrics metrics,
             ReplicatedStateListener listener) {
@@ -75,12 +75,10 @@ final class EntryApplier {
         this.waker = waker;
         this.rebuilder = rebuilder;
         this.failedSteps = failedSteps;
-        this.stepPolicies = stepPolicies;
         this.awaitingReplay = awaitingReplay;
         this.metrics = metrics;
         this.listener = listener;
-        this.context = context;
-        context.observer(state.observer());
+        this.executor = new EntryExecutor(state, writeExecutor, context, waker, this);
     }
 
     /**
@@ -104,32 +102,21 @@ final class EntryApplier {
             }
             return;
         }
-        if (entry.term() != state.term()) {
-            // A new leader does not know which blocked clients are still connected.
-            blockedClients.releaseAll(entry.index(), entry.term());
-        }
         @Nullable ClientRequest[] local = operations == null ? awaitingReplay.take(entry.index()) : operations;
-        stepPolicies.beginEntry(entry.index());
+        localOperations = local;
         completedCommands = 0;
+        times.pause();
         try {
-            switch (type(entry)) {
-                case LogEntryCodec.NOOP -> finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
-                case LogEntryCodec.CONFIGURATION -> {
-                    applyConfiguration(LogEntryCodec.configuration(entry.index(), entry.payload()));
-                    dispatcher.onConfigurationApplied();
-                    if (!state.allSupportBlocking() && !state.blockedCommands().isEmpty()) {
-                        // Without ticks, the blocked commands would never time out.
-                        blockedClients.releaseForOldMember(entry.index());
-                    }
-                    finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
-                }
-                case LogEntryCodec.COMMANDS -> applyCommands(entry, local);
-                default ->
-                    throw new StateMachineFault(new IllegalStateException("an entry has type " + type(entry)
-                            + ", written by a newer version of Huck; update this node"));
+            if (executor.execute(entry)) {
+                finishEntry(entry);
+            } else {
+                awaitingReplay.keep(entry.index(), local, completedCommands);
             }
         } catch (StateMachineFault e) {
-            context.abandon();
+            if (e.thrown() instanceof IncompatibleProgramException incompatible) {
+                awaitingReplay.failAsUnknown(entry.index(), local);
+                throw incompatible;
+            }
             if (failedSteps.onFault(e, entry)) {
                 awaitingReplay.keep(entry.index(), local, completedCommands);
             } else {
@@ -140,6 +127,7 @@ final class EntryApplier {
             state.takeOutOfService("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
             throw e;
         } finally {
+            localOperations = null;
             stuckCommandDetector.commandFinished();
         }
     }
@@ -148,74 +136,48 @@ final class EntryApplier {
         return stuckCommandDetector;
     }
 
-    private void applyConfiguration(Configuration configuration) throws StateMachineFault {
-        int newest = state.machine().versions().newest();
-        if (configuration.machine() > newest) {
-            throw new StateMachineFault(new IllegalStateException("version " + configuration.machine()
-                    + " of the machine's commands is in use from here on, and this build knows them up to " + newest
-                    + "; update this node"));
+    @Override
+    public void onNewTerm(LogEntry entry) {
+        blockedClients.releaseAll(entry.index(), entry.term());
+    }
+
+    @Override
+    public void onConfiguration(long index, boolean cancelsBlockedCommands) {
+        dispatcher.onConfigurationApplied();
+        if (cancelsBlockedCommands) {
+            blockedClients.releaseForOldMember(index);
         }
-        state.configured(configuration);
     }
 
-    private static byte type(LogEntry entry) {
-        return LogEntryCodec.type(entry.payload());
+    @Override
+    public void run(EntryCommandReader call, AppliedWriteContext context) throws StateMachineFault {
+        int ordinal = completedCommands;
+        stuckCommandDetector.commandStarted(context.index(), ordinal);
+        @Nullable ClientRequest[] operations = localOperations;
+        QueuedClientCommand operation =
+                operations == null || ordinal >= operations.length ? null : (QueuedClientCommand) operations[ordinal];
+        operation = operation == null ? dispatcher.findForwarded(call) : operation;
+        if (operation == null || !writes.answer(operation, call, context)) {
+            writes.run(call, context);
+            times.pause();
+        }
+        completedCommands = ordinal + 1;
     }
 
-    private void applyCommands(LogEntry entry, @Nullable ClientRequest @Nullable [] operations)
-            throws StateMachineFault {
-        EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
-        context.version(state.configuration().machine());
-        context.beginEntry(
-                entry.index(),
-                entry.term(),
-                calls.count(),
-                LogEntryCodec.stamp(entry.payload()),
-                LogEntryCodec.seed(entry.payload()),
-                state.readContext().appliedNanos());
+    @Override
+    public void onEffectsProcessed() {
         times.pause();
-        int count = 0;
-        for (; next(calls); count++) {
-            stuckCommandDetector.commandStarted(entry.index(), count);
-            context.moveTo(count);
-            QueuedClientCommand operation =
-                    operations == null || count >= operations.length ? null : (QueuedClientCommand) operations[count];
-            operation = operation == null ? dispatcher.findForwarded(calls) : operation;
-            if (operation == null || !writes.answer(operation, calls, context)) {
-                writes.run(calls, context);
-                times.pause();
-            }
-            completedCommands = count + 1;
-            if (context.hasPendingEffects()) {
-                waker.processEffects(context);
-                times.pause();
-            }
-            if (calls.isEngineCommand()) {
-                FailedStepCommand failedStep = FailedStepCommand.decode(calls.command());
-                if (failedStep != null && !failedSteps.onApplied(failedStep, entry, count)) {
-                    awaitingReplay.keep(entry.index(), operations, completedCommands);
-                    return;
-                }
-                waker.afterInternalCommand(calls.command(), context);
-                times.pause();
-            }
-            state.commandApplied(entry.index(), context.nanos());
-        }
-        metrics.add("commands_applied", count);
-        finishEntry(entry, context.nanos());
     }
 
-    private static boolean next(EntryCommandReader calls) throws StateMachineFault {
-        try {
-            return calls.next();
-        } catch (RuntimeException e) {
-            throw new StateMachineFault(e);
-        }
+    @Override
+    public boolean onFailedStepCommand(FailedStepCommand command, LogEntry entry, int ordinal) {
+        return failedSteps.onApplied(command, entry, ordinal);
     }
 
-    private void finishEntry(LogEntry entry, long nanos) {
-        state.applied(entry.index(), entry.term(), nanos);
-        state.digest().applied(entry);
+    private void finishEntry(LogEntry entry) {
+        if (completedCommands > 0) {
+            metrics.add("commands_applied", completedCommands);
+        }
         listener.changed();
         rebuilder.applied(entry.index());
         failedSteps.mayHaveApplied(entry.index());

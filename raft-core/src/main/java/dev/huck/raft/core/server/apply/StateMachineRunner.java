@@ -18,6 +18,7 @@ import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -53,6 +54,7 @@ import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.SnapshotTaker;
 import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.StaleCacheWatchdog;
@@ -129,6 +131,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
     private final ApplyStepPolicies stepPolicies;
     private final WritesAwaitingReplay awaitingReplay;
     private final EntryApplier entries;
+    private final OutcomeWriter outcomes;
+    private final SchemaGuard schemas;
+    private final VersionSnapshotTrigger versionSnapshots;
     private final UndeliveredPopRestorer elementRestorer;
     private final OutOfMemoryWriteGuard heap;
     private final NodeEnvironment environment;
@@ -165,6 +170,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
      * @param pubSub this node's subscribers
      * @param isUnresponsive whether this node is the leader and has not heard from the member with a given store id
      * @param nodeCommands returns the description of a command of the node or its transport; null for any other command
+     * @param fileThread writes small files
      */
     public record Dependencies(
             Replicator replicator,
@@ -177,7 +183,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
             Authenticator authenticator,
             PubSubService pubSub,
             LongPredicate isUnresponsive,
-            Function<Command, @Nullable CommandSpec> nodeCommands) {}
+            Function<Command, @Nullable CommandSpec> nodeCommands,
+            EventThread fileThread) {}
 
     /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
     public StateMachineRunner(
@@ -201,12 +208,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
         this.authenticator = shared.authenticator();
         this.pubSub = shared.pubSub();
         this.snapshotStore = files;
-        this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator, env::nanoTime);
+        WriteExecutor executor =
+                new WriteExecutor(() -> state.clients().schemas().recorded());
+        this.outcomes = new OutcomeWriter(executor.outcomes(), env, thread, shared.fileThread());
+        this.schemas = new SchemaGuard(shared.digestChannel().self(), state, env, thread, shared.fileThread(), clients);
+        this.versionSnapshots = new VersionSnapshotTrigger(replicator);
+        this.snapshots =
+                new SnapshotTaker(state, files, snapshotThread, replicator, env::nanoTime, this::onSnapshotSaved);
         DiskStateKeeper disk = state.disk();
         if (disk != null) {
             disk.onFailure(this::stopAfterStoreFailure);
         }
-        WriteExecutor executor = new WriteExecutor();
         this.tickScheduler = new ReplicatedTimeTickScheduler(
                 env,
                 thread,
@@ -299,7 +311,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 wakeups,
                 rebuilder,
                 failedSteps,
-                stepPolicies,
+                executor,
                 awaitingReplay,
                 metrics,
                 listener);
@@ -322,6 +334,21 @@ public final class StateMachineRunner implements ReplicatedMachine {
         });
     }
 
+    /** Stops the node before it serves or saves a state that the program has computed differently. */
+    private void stopForProgram(IncompatibleProgramException cause) {
+        LOG.error("{}", cause.getMessage());
+        rebuilder.stop();
+        state.takeOutOfService("MACHINE this node is stopping, and nothing was done: " + cause.getMessage());
+        thread.execute(() -> {
+            throw cause.toFailure(environment.replica());
+        });
+    }
+
+    private void onSnapshotSaved(long index) {
+        outcomes.onSnapshotSaved();
+        versionSnapshots.onSnapshotSaved(index);
+    }
+
     private void failBlocked(QueuedClientCommand write, String error) {
         dispatcher.fail(write, error);
     }
@@ -339,10 +366,16 @@ public final class StateMachineRunner implements ReplicatedMachine {
      */
     public void boot() {
         try {
+            schemas.checkSavedSchema();
+            outcomes.load();
             state.restoreNewest();
+            schemas.checkRecordedSchema();
+            versionSnapshots.onStateReplaced(state.configuration());
             appliedIndex = state.index();
             users.applied(state.index(), state.users());
             directory.applied(state);
+        } catch (IncompatibleProgramException e) {
+            throw e.toFailure(environment.replica());
         } catch (HuckException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -627,13 +660,32 @@ public final class StateMachineRunner implements ReplicatedMachine {
         commitListener.accept(committed);
         inbox.post(() -> {
             for (int i = 0; i < committed.size(); i++) {
-                entries.apply(committed.get(i), operations.get(i));
+                applyEntry(committed.get(i), operations.get(i));
                 keyTracker.sendInvalidations();
                 if (isOnDisk() && committed.get(i).index() == state.index() && maySave()) {
                     snapshots.commitIfDue(committed.get(i), options.snapshotEveryBytes() / 2);
                 }
             }
         });
+    }
+
+    private void applyEntry(LogEntry entry, @Nullable ClientRequest @Nullable [] operations) {
+        try {
+            entries.apply(entry, operations);
+            versionSnapshots.onApplied(state.configuration());
+        } catch (IncompatibleProgramException e) {
+            stopForProgram(e);
+        }
+    }
+
+    /** Whether the log is replayed, and this node need not announce its schema. Thread-safe. */
+    public boolean isSchemaAnnounced() {
+        return schemas.isAnnounced();
+    }
+
+    /** Sets the listener that gets the outcomes of applied entries, on the state machine thread. It must not block. */
+    public void onOutcomes(Consumer<List<OutcomeRecord>> listener) {
+        outcomes.onRecorded(listener);
     }
 
     @Override
@@ -794,6 +846,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         // Close after the end of the current batch, so that its replies are still sent.
         inbox.post(() -> thread.execute(() -> {
             thread.close();
+            outcomes.flush();
             clients.closeInProcess();
             DiskStateKeeper disk = state.disk();
             if (disk != null) {
@@ -834,6 +887,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         if (positionChanged) {
             metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
+            outcomes.endBatch();
         }
         elementRestorer.endBatch();
         keyTracker.enforceLimits();
@@ -856,6 +910,13 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 heap.applied(appliedIndex);
                 divergenceDetector.onApplied();
                 tickScheduler.scheduleNextTick();
+            }
+        }
+        if (hasReplayedLog && state.outOfServiceError() == null) {
+            try {
+                schemas.endBatch();
+            } catch (IncompatibleProgramException e) {
+                stopForProgram(e);
             }
         }
     }
@@ -898,10 +959,16 @@ public final class StateMachineRunner implements ReplicatedMachine {
             positionChanged = true;
             users.applied(state.index(), state.users());
             directory.applied(state);
+            try {
+                schemas.checkRecordedSchema();
+            } catch (IncompatibleProgramException e) {
+                stopForProgram(e);
+            }
         }
 
         @Override
         public void replaced() {
+            versionSnapshots.onStateReplaced(state.configuration());
             divergenceDetector.onStateReplaced();
             failedSteps.onStateReplaced();
             replyScheduler.onStateReplaced();

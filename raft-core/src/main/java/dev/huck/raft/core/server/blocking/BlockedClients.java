@@ -299,7 +299,7 @@ public final class BlockedClients {
     }
 
     /**
-     * Clears the table of blocked commands. A command forwarded to a possibly lost leader has had no effect either, if
+     * Ends the commands in the table, which the caller clears next. A command forwarded to a possibly lost leader has had no effect either, if
      * it is still blocked at this log index.
      */
     private void release(long index, Consumer<QueuedClientCommand> action) {
@@ -307,7 +307,6 @@ public final class BlockedClients {
                 .filter(each -> state.blockedCommands().contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
-        state.blockedCommands().clear();
         elsewhere.forEach(action);
         end(id -> id.index() < index, action);
     }

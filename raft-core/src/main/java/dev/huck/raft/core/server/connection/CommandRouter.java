@@ -7,11 +7,13 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -187,13 +189,14 @@ final class CommandRouter {
 
     /** Handles a command that the state machine replaces with another command, directly or through a preparation. */
     private void routeReplacement(Command command, Command whole, ReadOptions requested) {
-        if (whole != command) {
-            pipeline.error("ERR '" + command.name() + "' can't be used in a client session");
-            return;
-        }
         Command other = routing.command();
         Callable<Command> preparation = routing.preparation();
-        if (other != null) {
+        if (whole != command && other != null && context.machine() instanceof SchemaAware) {
+            // A typed service replaces only names, so a retry is replaced by the same command.
+            route(other, SessionTag.withCarried(whole, other), requested);
+        } else if (whole != command) {
+            pipeline.error("ERR '" + command.name() + "' can't be used in a client session");
+        } else if (other != null) {
             route(other, other, requested);
         } else if (preparation != null) {
             CommandPreparer.PreparedExecution execution = context.preparer()

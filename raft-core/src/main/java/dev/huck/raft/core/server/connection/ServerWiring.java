@@ -89,7 +89,8 @@ public final class ServerWiring implements ConnectedClients {
                 own,
                 pubSub,
                 cluster::isUnresponsive,
-                command -> commands.lookUp(command).spec());
+                command -> commands.lookUp(command).spec(),
+                host.files());
         this.runner = new StateMachineRunner(env, options, state, snapshots, shared, this);
         state.observer().reportTo(counters, this::specOf, this::monitorScript);
     }

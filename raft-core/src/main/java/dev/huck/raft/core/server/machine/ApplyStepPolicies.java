@@ -38,7 +38,7 @@ public final class ApplyStepPolicies {
     private int number;
 
     /** Starts numbering the steps of an entry. */
-    public void beginEntry(long entryIndex) {
+    void beginEntry(long entryIndex) {
         index = entryIndex;
         number = -1;
     }
@@ -47,6 +47,11 @@ public final class ApplyStepPolicies {
     Policy beginStep() {
         number++;
         return decisions.isEmpty() ? Policy.NORMAL : of(current());
+    }
+
+    /** Returns the number of the step that was begun last. */
+    int currentNumber() {
+        return number;
     }
 
     /** Returns the step that was begun last. */

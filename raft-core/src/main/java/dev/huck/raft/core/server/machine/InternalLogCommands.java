@@ -8,6 +8,7 @@ import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.SchemaAnnouncement;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.server.acl.AclRuleException;
@@ -177,6 +178,9 @@ public final class InternalLogCommands {
                 users(command, state, reply);
             } else if (DirectoryCommands.includes(command)) {
                 reply.integer(state.clients().groups().apply(command, state.machine()));
+            } else if (SchemaAnnouncement.isAnnouncement(command)) {
+                state.clients().schemas().apply(SchemaAnnouncement.decode(command));
+                reply.ok();
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {

@@ -5,6 +5,7 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.AppliedAclUserTable;
+import dev.huck.raft.core.server.program.SchemaTable;
 import dev.huck.raft.core.server.session.SessionTable;
 import dev.huck.raft.core.server.session.SessionTableSnapshot;
 import java.io.DataInput;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts and groups. In a snapshot, it
+ * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups and schemas. In a snapshot, it
  * precedes the application's state.
  *
  * @param sessions the sessions for exactly-once execution
@@ -22,13 +23,15 @@ import java.util.Map;
  * @param users the ACL users
  * @param subscriberCounts the numbers of pub/sub subscribers
  * @param groups the other groups; empty except in the default group
+ * @param schemas the schemas of the members' programs
  */
 public record ReplicatedClientState(
         SessionTable sessions,
         BlockedCommandTable blockedCommands,
         AppliedAclUserTable users,
         SubscriberCountTable subscriberCounts,
-        AppliedGroupDirectory groups) {
+        AppliedGroupDirectory groups,
+        SchemaTable schemas) {
     /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
     private static final byte TIMERS_FORMAT = 'T';
 
@@ -44,7 +47,8 @@ public record ReplicatedClientState(
                 blockedCommands,
                 new AppliedAclUserTable(AclUserTable.EMPTY),
                 new SubscriberCountTable(),
-                new AppliedGroupDirectory(GroupDirectory.EMPTY));
+                new AppliedGroupDirectory(GroupDirectory.EMPTY),
+                new SchemaTable());
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -53,8 +57,9 @@ public record ReplicatedClientState(
             List<BlockedCommand> blockedCommands,
             AclUserTable users,
             Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
-            GroupDirectory groups) {
-        /** Writes the groups, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+            GroupDirectory groups,
+            SchemaTable schemas) {
+        /** Writes the groups, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             writeTo(out, false);
         }
@@ -65,6 +70,7 @@ public record ReplicatedClientState(
             if (hasTimers) {
                 out.writeByte(TIMERS_FORMAT);
             }
+            schemas.writeTo(out);
             SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);
             BlockedCommandTable.write(blockedCommands, out);
@@ -74,7 +80,12 @@ public record ReplicatedClientState(
 
     public ClientStateSnapshot capture() {
         return new ClientStateSnapshot(
-                sessions.capture(), blockedCommands.capture(), users.get(), subscriberCounts.capture(), groups.get());
+                sessions.capture(),
+                blockedCommands.capture(),
+                users.get(),
+                subscriberCounts.capture(),
+                groups.get(),
+                schemas.capture());
     }
 
     /**
@@ -91,6 +102,11 @@ public record ReplicatedClientState(
             format = in.readByte();
         }
         if (format == TIMERS_FORMAT) {
+            format = in.readByte();
+        }
+        SchemaTable schemas = new SchemaTable();
+        if (format == SchemaTable.FORMAT) {
+            schemas = SchemaTable.read(in);
             format = in.readByte();
         }
         SubscriberCountTable subscriberCounts = new SubscriberCountTable();
@@ -113,6 +129,7 @@ public record ReplicatedClientState(
                 blockedCommands,
                 new AppliedAclUserTable(users),
                 subscriberCounts,
-                new AppliedGroupDirectory(groups));
+                new AppliedGroupDirectory(groups),
+                schemas);
     }
 }

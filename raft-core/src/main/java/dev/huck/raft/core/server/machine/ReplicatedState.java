@@ -194,6 +194,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         configuration = to;
         allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
+        clients.schemas().onConfiguration(to);
     }
 
     /**

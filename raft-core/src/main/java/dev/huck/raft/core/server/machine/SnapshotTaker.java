@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ public final class SnapshotTaker {
     private final EventThread snapshotThread;
     private final Replicator replicator;
     private final LongSupplier clock;
+    private final LongConsumer onSaved;
     private final AtomicInteger inProgress = new AtomicInteger();
     private volatile long lastSeconds = -1;
     private volatile @Nullable String lastFailure;
@@ -43,7 +45,9 @@ public final class SnapshotTaker {
             SnapshotStore files,
             EventThread snapshotThread,
             Replicator replicator,
-            LongSupplier clock) {
+            LongSupplier clock,
+            LongConsumer onSaved) {
+        this.onSaved = onSaved;
         this.clock = clock;
         this.state = state;
         this.files = files;
@@ -191,6 +195,7 @@ public final class SnapshotTaker {
         }
         lastFailure = null;
         replicator.snapshotSaved(saved);
+        onSaved.accept(saved.index());
     }
 
     private static void discard(Snapshot snapshot) {

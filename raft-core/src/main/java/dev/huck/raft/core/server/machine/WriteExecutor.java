@@ -5,16 +5,22 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
-import dev.huck.raft.api.Mutation;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.internal.RewordedException;
+import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.model.entry.OutcomeRecord.Outcome;
 import dev.huck.raft.core.platform.jvm.LargeStackThread;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +35,27 @@ public final class WriteExecutor {
 
     private final RecordingApplier applier = new RecordingApplier();
     private final ApplyStepPolicies policies = new ApplyStepPolicies();
+    private final OutcomeTracker outcomes = new OutcomeTracker();
+    private final Supplier<String> recordedSchema;
     private boolean alwaysBuildsReplies;
     private long lastDroppedTickIndex;
     private int consecutiveDroppedTicks;
+
+    /** @param recordedSchema returns the schema that all members ran last; empty if there is none */
+    public WriteExecutor(Supplier<String> recordedSchema) {
+        this.recordedSchema = recordedSchema;
+    }
+
+    /** Starts the steps of an entry. */
+    public void beginEntry(LogEntry entry) {
+        policies.beginEntry(entry.index());
+        outcomes.beginEntry(entry);
+    }
+
+    /** Returns the tracker to which this executor reports the outcome of each step. */
+    public OutcomeTracker outcomes() {
+        return outcomes;
+    }
 
     /** Returns the policies by which this executor runs or skips its steps. */
     public ApplyStepPolicies policies() {
@@ -74,6 +98,7 @@ public final class WriteExecutor {
         if (policy == Policy.NORMAL) {
             runWrite(machine, command, context, routed, reply);
         } else if (policy == Policy.DROP) {
+            outcomes.dropped(policies.currentNumber());
             context.failed();
             reply.replace(ApplicationErrors.dropped(context.index()));
         } else {
@@ -107,44 +132,87 @@ public final class WriteExecutor {
             ExactlyOneReplyGuard reply)
             throws StateMachineFault {
         applier.reset();
-        Object result;
+        boolean isDeclared = false;
+        Object result = null;
         try {
             machine.command(applier, command);
-            WriteHandler writer = applier.writer();
-            Command argument = applier.command();
-            if (writer != null && argument != null) {
-                if (applier.mayBlock()) {
-                    runBlocking(writer, argument, context, reply);
-                } else {
-                    writer.run(context, argument, reply);
-                }
-                return;
+            isDeclared = applier.call() == RecordingApplier.ApplierMethod.WRITE;
+            if (isDeclared && applier.mutation() == null) {
+                runHandler(context, reply);
+            } else if (isDeclared) {
+                result = Objects.requireNonNull(applier.mutation()).apply(context);
+                reply.setResult(result);
             }
-            Mutation<Object> mutation = applier.mutation();
-            if (mutation == null) {
-                reply.replace(reportMissingWrite(command, context.index()));
-                return;
-            }
-            result = mutation.apply(context);
-            reply.setResult(result);
-        } catch (CommandException e) {
-            context.failed();
-            reply.replace(ApplicationErrors.message(e));
-            return;
-        } catch (MissingArgumentException e) {
-            context.failed();
-            reply.replace(ApplicationErrors.message(e), ApplicationErrors.inWrite(context.index()));
-            return;
         } catch (UncheckedIOException e) {
             throw new StateMachineFault(e);
         } catch (RuntimeException e) {
+            if (!isDeclared) {
+                requireResult(machine, command, context, e);
+            }
             context.failed();
-            reply.replace(ApplicationErrors.inWrite(command, context.index(), e));
+            replyWithError(command, context.index(), e, reply);
+            reportOutcome(command, context, reply.lastError());
             return;
         } catch (Throwable e) {
             // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
             throw new StateMachineFault(e);
         }
+        if (!isDeclared) {
+            requireResult(machine, command, context, null);
+            reply.replace(reportMissingWrite(command, context.index()));
+        }
+        reportOutcome(command, context, reply.lastError());
+        if (applier.mutation() != null) {
+            respond(command, result, routed, reply);
+        }
+    }
+
+    private void runHandler(AppliedWriteContext context, ExactlyOneReplyGuard reply) throws IOException {
+        WriteHandler writer = Objects.requireNonNull(applier.writer());
+        Command argument = Objects.requireNonNull(applier.command());
+        if (applier.mayBlock()) {
+            runBlocking(writer, argument, context, reply);
+        } else {
+            writer.run(context, argument, reply);
+        }
+    }
+
+    private static void replyWithError(Command command, long index, RuntimeException e, ExactlyOneReplyGuard reply) {
+        if (e instanceof RewordedException reworded) {
+            reply.replace(ApplicationErrors.message(e), reworded.comparedMessage());
+        } else if (e instanceof CommandException) {
+            reply.replace(ApplicationErrors.message(e));
+        } else if (e instanceof MissingArgumentException) {
+            reply.replace(ApplicationErrors.message(e), ApplicationErrors.inWrite(index));
+        } else {
+            reply.replace(ApplicationErrors.inWrite(command, index, e));
+        }
+    }
+
+    /** Fails unless it is the result of a logged write that the state machine does not take the write. */
+    private void requireResult(
+            Machine machine, Command command, AppliedWriteContext context, @Nullable RuntimeException thrown)
+            throws StateMachineFault {
+        Outcome earlier = outcomes.earlierOutcome(policies.currentNumber());
+        if (!LoggedWriteCheck.isResult(machine, command, thrown, earlier, recordedSchema.get())) {
+            String reason = thrown == null ? "it is not a write" : ApplicationErrors.message(thrown);
+            throw new StateMachineFault(IncompatibleProgramException.unreadable(
+                    command, context.index(), context.ordinal(), reason, thrown));
+        }
+    }
+
+    private void reportOutcome(Command command, AppliedWriteContext context, @Nullable String error)
+            throws StateMachineFault {
+        try {
+            outcomes.ran(policies.currentNumber(), command, context.ordinal(), error);
+        } catch (IncompatibleProgramException e) {
+            throw new StateMachineFault(e);
+        }
+    }
+
+    private void respond(
+            Command command, @Nullable Object result, @Nullable Responder<Object> routed, ExactlyOneReplyGuard reply)
+            throws StateMachineFault {
         Responder<Object> responder = routed == null || routed == APPLY_TIME_RESPONDER ? applier.responder() : routed;
         if (responder == null || !(reply.hasReceiver() || alwaysBuildsReplies)) {
             return;
@@ -183,6 +251,7 @@ public final class WriteExecutor {
         Policy policy = policies.beginStep();
         boolean isAfterLastDrop = context.index() > lastDroppedTickIndex; // A rebuild replays earlier ticks.
         if (policy == Policy.DROP) {
+            outcomes.dropped(policies.currentNumber());
             if (isAfterLastDrop) {
                 lastDroppedTickIndex = context.index();
                 consecutiveDroppedTicks++;
@@ -196,6 +265,7 @@ public final class WriteExecutor {
         if (isAfterLastDrop) {
             consecutiveDroppedTicks = 0;
         }
+        reportOutcome(InternalLogCommands.TICK, context, isCompleted ? null : "it throws an exception");
         return isCompleted;
     }
 

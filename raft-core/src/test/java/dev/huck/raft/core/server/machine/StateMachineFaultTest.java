@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
@@ -105,9 +106,13 @@ final class StateMachineFaultTest {
     }
 
     @Test
-    void committedCommandThatReadsInsteadDoesNotStopMachine() {
-        shell.commit("get", "inc");
-        assertEquals(":1", count());
+    void loggedWriteThatThisProgramTakesForAReadStopsTheNode() {
+        HuckException stop = assertThrows(HuckException.StartFailed.class, () -> {
+            shell.commit("get", "inc");
+            shell.manualThread.run();
+        });
+        assertTrue(stop.getMessage().contains("'get' at position 1:0 of the log"), stop.getMessage());
+        assertEquals(0, shell.machines.appliedIndex());
     }
 
     @ParameterizedTest

@@ -2,12 +2,15 @@ package dev.huck.raft.testkit.cluster;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.node.RaftNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +22,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -63,6 +68,9 @@ public final class TestCluster
 
     private final int size;
     private final Supplier<? extends Machine> machine;
+    /** Each node's suppliers of state machines, by kind. */
+    private final List<Map<String, Supplier<? extends Machine>>> programs = new ArrayList<>();
+
     private Consumer<Options.Builder> change = nothing -> {};
     private final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
     private final List<Consumer<Options.Builder>> leaderTasks = new ArrayList<>();
@@ -149,7 +157,12 @@ public final class TestCluster
                     .heartbeat(Duration.ofMillis(50))
                     .electionTimeoutMin(Duration.ofMillis(800))
                     .electionTimeoutMax(Duration.ofMillis(1600));
-            kinds.forEach(each::kind);
+            Map<String, Supplier<? extends Machine>> program = new ConcurrentHashMap<>(kinds);
+            program.put(Groups.DEFAULT, machine);
+            programs.add(program);
+            kinds.keySet()
+                    .forEach(kind -> each.kind(kind, () -> Objects.requireNonNull(program.get(kind))
+                            .get()));
             leaderTasks.forEach(task -> task.accept(each));
             change.accept(each);
             each.address("127.0.0.1:" + Ports.free()).directory(directory(number));
@@ -239,8 +252,11 @@ public final class TestCluster
     }
 
     private boolean leads(int number) {
-        Node node = nodes.get(number);
-        return node instanceof RaftNode raft && raft.leads();
+        return leads(nodes.get(number));
+    }
+
+    private static boolean leads(Node node) {
+        return node instanceof Gateway gateway && gateway.leads();
     }
 
     /**
@@ -279,9 +295,8 @@ public final class TestCluster
      * @return the proxy
      */
     public <T> T as(Class<T> service) {
-        return new LeaderFollowingClient(() -> nodes.stream()
-                        .filter(node -> node instanceof RaftNode raft && raft.leads())
-                        .findFirst())
+        return new LeaderFollowingClient(
+                        () -> nodes.stream().filter(TestCluster::leads).findFirst())
                 .as(service, TIMEOUT);
     }
 
@@ -355,7 +370,76 @@ public final class TestCluster
      */
     public void restart(int number) {
         nodes.get(number).close();
-        nodes.set(number, Node.open(options.get(number), machine));
+        Supplier<? extends Machine> program =
+                Objects.requireNonNull(programs.get(number).get(Groups.DEFAULT));
+        nodes.set(number, Node.open(options.get(number), program));
+    }
+
+    /**
+     * Restarts a node with another program, and waits until the node has replayed its log and caught up. Later restarts
+     * of the node use that program too.
+     *
+     * @param number the node's number, from 0
+     * @param program creates an empty state machine of the other program
+     * @throws HuckException.StartFailed if the node refuses the program; the node then stays stopped, and
+     *     {@link #restart} starts it with its previous program
+     */
+    public void upgrade(int number, Supplier<? extends Machine> program) {
+        upgrade(number, Groups.DEFAULT, program);
+    }
+
+    private void upgrade(int number, String kind, Supplier<? extends Machine> program) {
+        nodes.get(number).close();
+        Supplier<? extends Machine> previous = programs.get(number).replace(kind, program);
+        if (previous == null) {
+            throw new IllegalArgumentException("the kind '" + kind + "' is not registered");
+        }
+        try {
+            restart(number);
+            UpgradeProgress.awaitCaughtUp(nodes.get(number), nodes);
+        } catch (HuckException e) {
+            programs.get(number).put(kind, previous);
+            throw e;
+        }
+    }
+
+    /**
+     * Makes a rolling upgrade: {@linkplain #upgrade(int, Supplier) upgrades} each node in turn, and waits until the
+     * cluster uses the program's newest version, so that a further upgrade may follow.
+     *
+     * @param program creates an empty state machine of the new program
+     * @throws HuckException.StartFailed if a node refuses the program
+     */
+    public void upgrade(Supplier<? extends Machine> program) {
+        upgrade(Groups.DEFAULT, program);
+    }
+
+    /**
+     * Like {@link #upgrade(Supplier)}, for the program of one {@linkplain #kind kind} of groups.
+     *
+     * @param kind the kind's name
+     * @param program creates an empty state machine of the new program
+     * @throws HuckException.StartFailed if a node refuses the program
+     */
+    public void upgrade(String kind, Supplier<? extends Machine> program) {
+        Map<String, Integer> versions = new LinkedHashMap<>();
+        for (GroupInfo group : nodes.get(leader()).groups().list()) {
+            if (group.kind().equals(kind)) {
+                versions.put(
+                        group.name(),
+                        replicas(group.name()).get(0).status().configuration().machine());
+            }
+        }
+        for (int number = 0; number < size; number++) {
+            upgrade(number, kind, program);
+        }
+        versions.forEach((group, version) -> UpgradeProgress.awaitFinished(replicas(group), version));
+    }
+
+    private List<Node> replicas(String group) {
+        return nodes.stream()
+                .flatMap(node -> node.groups().replica(group).stream())
+                .toList();
     }
 
     static void await(String what, BooleanSupplier condition) {
@@ -413,6 +497,7 @@ public final class TestCluster
         nodes.parallelStream().forEach(Node::close);
         nodes.clear();
         options.clear();
+        programs.clear();
         if (isFailed) {
             System.out.println("The nodes' logs and snapshots are kept in " + started);
             return;

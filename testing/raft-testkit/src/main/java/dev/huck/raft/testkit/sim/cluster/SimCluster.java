@@ -308,6 +308,7 @@ public final class SimCluster {
             // Nodes must also recover from a crash during recovery.
             process.gate().arm(1 + random.nextInt(40), IoCrashInjector.CrashPoint.draw(random));
         }
+        setup.chooseBuild(process);
         setup.upgrade(host, hosts);
         if (world.isTraced()) {
             world.trace(

@@ -24,6 +24,7 @@ final class SimNodeConfigurer {
     private final BooleanSupplier troubled;
     private final SimRandom machines;
     private final SimRandom versions;
+    private final SimRandom builds;
     /** Whether nodes of different versions run at the same time, and are upgraded and downgraded. */
     private final boolean mixed;
 
@@ -41,6 +42,7 @@ final class SimNodeConfigurer {
         this.troubled = troubled;
         this.machines = world.random("machines");
         this.versions = world.random("versions");
+        this.builds = world.random("builds");
         this.mixed = versions.chance(0.4) && !profile.hasGroups;
         this.compresses = world.random("compression").chance(0.3);
     }
@@ -72,6 +74,15 @@ final class SimNodeConfigurer {
             }
         }
         host.markStarted();
+    }
+
+    /** Lets a node that restarts run a program that lacks a command. */
+    void chooseBuild(SimProcess process) {
+        if (process.host().hasStartedBefore()
+                && troubled.getAsBoolean()
+                && profile.happens(builds, SimFaultKind.WRONG_BUILD)) {
+            process.markWrongBuild();
+        }
     }
 
     private static boolean lacksEntries(SimHost host) {
@@ -120,6 +131,11 @@ final class SimNodeConfigurer {
 
     StateMachineFaultInjector trouble(SimProcess process) {
         return new StateMachineFaultInjector() {
+            @Override
+            public boolean lacksCommand() {
+                return process.hasWrongBuild() && troubled.getAsBoolean();
+            }
+
             @Override
             public void duringCommand(long index) {
                 maybeThrowError(process, index);

@@ -139,6 +139,12 @@ public final class RegisterMachine implements Machine {
 
     @Override
     public void command(Applier applier, Command command) {
+        // Clients are still served, as if they sent the command only to other nodes.
+        if (command.name().equals("append")
+                && trouble.lacksCommand()
+                && applier.caller().remote().isEmpty()) {
+            throw CommandException.unknown(command);
+        }
         switch (command.name()) {
             case "get" -> applier.read(this::get, command);
             case "set" -> applier.write(context -> change(OperationType.SET, context, command), Reply::bulk);

@@ -50,4 +50,9 @@ public interface StateMachineFaultInjector {
      * @param isWrite true for the result of that command, which other nodes compute as well; false for a read
      */
     default void onWrongResult(RegisterMachine machine, long position, boolean isWrite) {}
+
+    /** Whether the node runs a program that lacks one of the writes. */
+    default boolean lacksCommand() {
+        return false;
+    }
 }

@@ -164,6 +164,8 @@ public enum SimFaultKind {
             RateUnit.SHARE, 0.5, 0.001, 0.1, "application: commands whose result is an exception, declared or not"),
     /** The state machine of one node throws an {@code Error} in the middle of a command. */
     MACHINE_ERROR(RateUnit.SHARE, 0.25, 0.0002, 0.003, "application: an error in the middle of a command, on one node"),
+    /** A node restarts with a program that lacks one of the writes, and must stop at the first such entry. */
+    WRONG_BUILD(RateUnit.SHARE, 0.15, 0.05, 0.3, "application: a node restarts with a program that lacks a command"),
     /** A bit flips in the memory of one state machine, once in a run. */
     BIT_FLIP(
             RateUnit.EVERY,
@@ -267,7 +269,7 @@ public enum SimFaultKind {
     public boolean occursIn(boolean hasGroups) {
         return switch (this) {
             case GROUP_CHANGE, GROUP_REPLICA, GROUP_LAG, GROUP_FOLDER, GROUP_STALL -> hasGroups;
-            case STRANGER, RACK_CUT, OLD_COPY, MACHINE_ERROR, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
+            case STRANGER, RACK_CUT, OLD_COPY, MACHINE_ERROR, WRONG_BUILD, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
             default -> true;
         };
     }

@@ -30,6 +30,7 @@ public final class SimProcess {
     private @Nullable SimNodeHandle node;
     private @Nullable Machine machine;
     private boolean alive = true;
+    private boolean hasWrongBuild;
     private boolean servesClients;
     private boolean stopping;
     private long diedAt = Long.MAX_VALUE;
@@ -207,6 +208,15 @@ public final class SimProcess {
         return servesClients && gateway != null;
     }
 
+    /** Whether the node's program lacks one of the writes. */
+    public boolean hasWrongBuild() {
+        return hasWrongBuild;
+    }
+
+    public void markWrongBuild() {
+        hasWrongBuild = true;
+    }
+
     public void stopClients() {
         servesClients = false;
     }
@@ -363,6 +373,12 @@ public final class SimProcess {
                 && hasDiskFailed()
                 && node != null) {
             run("failure handler", node::abort); // The store of a state on disk has failed.
+            return;
+        }
+        if (hasWrongBuild && String.valueOf(cause.getMessage()).contains("this program can't read the command")) {
+            world.trace(host.number(), "gives up: its program lacks a command");
+            kill();
+            gaveUp.accept(this);
             return;
         }
         if (thread.equals("open") && isBuildTooOld(cause) && outdated.getAsBoolean()) {

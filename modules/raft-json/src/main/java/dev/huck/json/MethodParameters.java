@@ -1,0 +1,205 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.json.ServiceSchema.Part;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.internal.RewordedException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of one method of a typed service. Converts the method's arguments to those of a command, and back. */
+final class MethodParameters {
+    private final String javaName;
+    private final String commandName;
+    private final Parameter[] declared;
+    private final ValueCodec[] codecs;
+    private final int[] since;
+    private final Arity arity;
+
+    /** Checks the parameters, and throws {@link IllegalArgumentException} if one can't be supported. */
+    MethodParameters(Method method, String commandName, List<JavaType> types) {
+        this.javaName = method.getName();
+        this.commandName = commandName;
+        this.declared = method.getParameters();
+        this.codecs = types.stream().map(ValueCodec::new).toArray(ValueCodec[]::new);
+        this.since = Arrays.stream(declared).mapToInt(SinceModule::since).toArray();
+        int required = codecs.length;
+        while (required > 0 && codecs[required - 1].isOptional()) {
+            required--;
+        }
+        this.arity = Arity.arity(required, codecs.length);
+        for (int i = 0; i < since.length; i++) {
+            if ((since[i] > 1 && i < required) || (i > 0 && since[i] < since[i - 1])) {
+                throw new IllegalArgumentException(
+                        "older calls lack a parameter with @Since, so it must be an Optional after all older parameters");
+            }
+        }
+    }
+
+    Arity arity() {
+        return arity;
+    }
+
+    int newestVersion() {
+        return IntStream.range(0, codecs.length)
+                .map(i -> Math.max(since[i], codecs[i].newestVersion()))
+                .reduce(1, Math::max);
+    }
+
+    String[] syntax() {
+        return IntStream.range(0, codecs.length)
+                .mapToObj(i -> i < arity.least() ? name(i) : "[" + name(i) + "]")
+                .toArray(String[]::new);
+    }
+
+    private String name(int position) {
+        return declared[position].isNamePresent() ? declared[position].getName() : "argument" + (position + 1);
+    }
+
+    List<Part> describeIn(ServiceSchema schema) {
+        return IntStream.range(0, codecs.length)
+                .mapToObj(i ->
+                        new Part(declared[i].isNamePresent() ? name(i) : "", schema.add(codecs[i].type()), since[i]))
+                .toList();
+    }
+
+    /** Returns the command for a call. Added parameters that are empty are left out, so that older nodes accept it. */
+    Command toCommand(@Nullable Object[] arguments) {
+        int count = codecs.length;
+        while (count > 0 && since[count - 1] > 1 && Optional.empty().equals(arguments[count - 1])) {
+            count--;
+        }
+        Object[] words = new Object[count];
+        for (int i = 0; i < count; i++) {
+            Object argument = arguments[i];
+            if (argument == null) {
+                throw new NullPointerException("'" + name(i) + "' of " + javaName
+                        + " is null: declare it as an Optional if it may be missing");
+            }
+            try {
+                words[i] = codecs[i].toArgument(argument);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "'" + name(i) + "' of " + javaName + " can't be sent: " + e.getMessage(), e);
+            }
+        }
+        return Command.of(commandName, words);
+    }
+
+    /** Checks a command that is being routed. The error names the parameter. */
+    void check(Command command, boolean isWrite) {
+        if (!arity.accepts(command.count())) {
+            throw new CommandException(
+                    CommandException.wrongNumberOfArguments(command).getMessage() + ": use "
+                            + (command.name().toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax())).strip());
+        }
+        for (int i = 0; i < command.count(); i++) {
+            try {
+                codecs[i].checkArgument(command, i);
+                if (isWrite && !codecs[i].acceptsAnything()) {
+                    codecs[i].fromArgument(command, i);
+                }
+            } catch (IllegalArgumentException e) {
+                throw invalid(i, e);
+            }
+        }
+    }
+
+    private CommandException invalid(int position, IllegalArgumentException reason) {
+        return new CommandException(
+                "ERR invalid '" + name(position) + "' for '" + commandName + "': " + reason.getMessage());
+    }
+
+    /** Returns a checked command with the {@linkplain StoredNames stored names}; null if it has those names already. */
+    @Nullable
+    Command storedForm(Command command) {
+        Object[] words = command.name().equals(commandName) ? null : argumentsOf(command);
+        for (int i = 0; i < command.count(); i++) {
+            byte[] stored = codecs[i].storedForm(command, i);
+            if (stored != null) {
+                words = words == null ? argumentsOf(command) : words;
+                words[i] = stored;
+            }
+        }
+        return words == null ? null : Command.of(commandName, words);
+    }
+
+    private static Object[] argumentsOf(Command command) {
+        return IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
+    }
+
+    /** Reads the arguments of a read, or of a timer. The error names the parameter. */
+    Object[] read(Command command) {
+        Object[] arguments = withMissingArguments(command);
+        for (int i = 0; i < command.count(); i++) {
+            try {
+                arguments[i] = codecs[i].fromArgument(command, i);
+            } catch (IllegalArgumentException e) {
+                throw invalid(i, e);
+            }
+        }
+        return arguments;
+    }
+
+    /**
+     * Reads the arguments of a logged write.
+     *
+     * @param newestVersion the newest version of this program, which is in use while a newer program is rolled out
+     * @throws CommandException if the write uses what a newer program may have added; that program gives the same error
+     * @throws IllegalArgumentException if no other program can be expected to refuse the write
+     */
+    Object[] readLogged(Command command, int newestVersion) {
+        Object[] arguments = withMissingArguments(command);
+        for (int i = 0; i < command.count(); i++) {
+            try {
+                arguments[i] = codecs[i].fromArgument(command, i);
+            } catch (IllegalArgumentException e) {
+                String reason = String.valueOf(invalid(i, e).getMessage());
+                throw codecs[i].hasUnknownPart(command, i)
+                        ? new RewordedException(reason, tooEarly(i, newestVersion))
+                        : new IllegalArgumentException(reason, e);
+            }
+        }
+        return arguments;
+    }
+
+    private Object[] withMissingArguments(Command command) {
+        if (!arity.accepts(command.count())) {
+            throw CommandException.wrongNumberOfArguments(command);
+        }
+        Object[] arguments = new Object[codecs.length];
+        Arrays.fill(arguments, command.count(), arguments.length, Optional.empty());
+        return arguments;
+    }
+
+    /** Refuses a readable write that uses an addition of a later version, as the programs without that addition do. */
+    void requireVersion(Command command, int version) {
+        int count = command.count();
+        if (count > 0 && since[count - 1] > version) {
+            throw new RewordedException(
+                    "ERR argument " + count + " of '" + commandName + "' works once all nodes are upgraded to version "
+                            + since[count - 1],
+                    String.valueOf(
+                            CommandException.wrongNumberOfArguments(command).getMessage()));
+        }
+        for (int i = 0; i < count; i++) {
+            if (codecs[i].needsVersionAbove(version, command, i)) {
+                throw new CommandException(tooEarly(i, version));
+            }
+        }
+    }
+
+    /** Nodes compare this error, so it depends neither on the names of parameters, nor on Jackson. */
+    private String tooEarly(int position, int version) {
+        return "ERR argument " + (position + 1) + " of '" + commandName + "' is invalid in version " + version
+                + " of the service; additions work once all nodes are upgraded";
+    }
+}

@@ -1,0 +1,227 @@
+package dev.huck.json;
+
+import dev.huck.json.ServiceSchema.Kind;
+import dev.huck.json.ServiceSchema.Part;
+import dev.huck.json.ServiceSchema.Type;
+import dev.huck.json.ServiceSchema.Write;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the changes of a typed service that would change what logged writes do. Beside nodes that still run the old
+ * program, it also finds the changes that would make the nodes differ: other results, and additions without a version.
+ */
+final class SchemaComparison {
+    private static final String REPLACE = "add a method with the new form and retire the old method";
+
+    private final ServiceSchema before;
+    private final ServiceSchema now;
+    private final int oldestVersion;
+    private final boolean hasOtherMembers;
+    private final Set<String> conflicts = new LinkedHashSet<>();
+    private final Set<Visit> visited = new HashSet<>();
+
+    private record Visit(String typeBefore, String typeNow, boolean isResult) {}
+
+    private SchemaComparison(ServiceSchema before, ServiceSchema now, int oldestVersion, boolean hasOtherMembers) {
+        this.before = before;
+        this.now = now;
+        this.oldestVersion = oldestVersion;
+        this.hasOtherMembers = hasOtherMembers;
+    }
+
+    /**
+     * Returns a sentence for each incompatible change.
+     *
+     * @param oldestVersion the oldest version that the new program supports
+     */
+    static List<String> conflicts(ServiceSchema before, ServiceSchema now, int oldestVersion, boolean hasOtherMembers) {
+        // The node applies no entry of a version that the program has dropped.
+        if (before.newestVersion() < oldestVersion) {
+            return List.of();
+        }
+        SchemaComparison comparison = new SchemaComparison(before, now, oldestVersion, hasOtherMembers);
+        comparison.compareMethods();
+        comparison.compareState();
+        return List.copyOf(comparison.conflicts);
+    }
+
+    private int nextVersion() {
+        return before.newestVersion() + 1;
+    }
+
+    /** A field that is missing or renamed is left to the restore, which knows whether a snapshot has that field. */
+    private void compareState() {
+        before.stateFields().forEach((path, old) -> {
+            String type = now.stateFields().get(path);
+            if (type != null && !StateFieldTypes.keepsValues(old, type)) {
+                conflicts.add("The field " + path + " has " + type + " in place of " + old
+                        + ": keep the type, and add another field.");
+            }
+        });
+    }
+
+    private void compareMethods() {
+        for (Write old : before.writes()) {
+            Write method = find(now.writes(), Write::command, old.command());
+            if (method != null) {
+                compareMethod(old, method);
+            } else if (old.retired() == 0) {
+                conflicts.add("The write method " + old.javaName()
+                        + " is missing. If it was renamed, mark it @Formerly(\"" + old.command()
+                        + "\"). To remove it, first release it with @Retired(" + nextVersion() + ").");
+            } else if (oldestVersion < old.retired()) {
+                conflicts.add("The retired method " + old.javaName() + " is missing: mark the interface @Since("
+                        + old.retired() + ").");
+            }
+        }
+        for (Write method : now.writes()) {
+            if (find(before.writes(), Write::command, method.command()) == null) {
+                checkAddition("method " + method.javaName(), method.since());
+            }
+        }
+    }
+
+    private void compareMethod(Write old, Write method) {
+        String name = method.javaName();
+        if (Math.max(old.since(), oldestVersion) != Math.max(method.since(), oldestVersion)) {
+            reportOtherVersion("method " + name, old.since());
+        }
+        if (method.retired() != old.retired() && method.retired() != 0 && method.retired() < nextVersion()) {
+            conflicts.add("The method " + name + " needs a new version to be retired: mark it @Retired(" + nextVersion()
+                    + ").");
+        }
+        compareParameters(name, old.parameters(), method.parameters());
+        if (hasOtherMembers) {
+            compareTypes("result of " + name, old.result(), method.result(), true);
+            for (Part exception : old.exceptions()) {
+                Part same = find(method.exceptions(), Part::name, exception.name());
+                if (same == null) {
+                    String type = before.type(exception.type()).name();
+                    conflicts.add("The method " + name + " no longer declares " + type + ". If that class was renamed,"
+                            + " mark it @Formerly(\"" + type + "\"); otherwise keep it.");
+                } else {
+                    compareTypes("exception of " + name, exception.type(), same.type(), true);
+                }
+            }
+        }
+    }
+
+    private void compareParameters(String method, List<Part> old, List<Part> parameters) {
+        if (parameters.size() < old.size()) {
+            conflicts.add("The method " + method + " has lost a parameter: keep the parameter, or " + REPLACE + ".");
+            return;
+        }
+        for (int i = 0; i < parameters.size(); i++) {
+            Part parameter = parameters.get(i);
+            String what = "parameter " + (parameter.name().isEmpty() ? String.valueOf(i + 1) : parameter.name())
+                    + " of " + method;
+            Part sameName = parameter.name().isEmpty() ? null : find(old, Part::name, parameter.name());
+            if (sameName != null && old.indexOf(sameName) != i) {
+                conflicts.add(
+                        "The parameters of " + method + " have another order: restore the order, or " + REPLACE + ".");
+                return;
+            } else if (i < old.size()) {
+                compareKept(what, old.get(i), parameter, false);
+            } else if (now.type(parameter.type()).kind() == Kind.OPTIONAL) {
+                checkAddition(what, parameter.since());
+            } else {
+                conflicts.add("The " + what + " is new, and older calls lack it: make it an Optional, with @Since("
+                        + nextVersion() + ").");
+            }
+        }
+    }
+
+    private void compareKept(String what, Part old, Part part, boolean isResult) {
+        if (old.since() != part.since()) {
+            reportOtherVersion(what, old.since());
+        }
+        compareTypes(what, old.type(), part.type(), isResult);
+    }
+
+    private void compareTypes(String what, String keyBefore, String key, boolean isResult) {
+        Type old = before.type(keyBefore);
+        Type type = now.type(key);
+        if (old.kind() != type.kind()
+                || (old.kind() == Kind.SCALAR && !old.name().equals(type.name()))) {
+            conflicts.add("The " + what + " has " + type.name() + " in place of " + old.name() + ": keep the type, or "
+                    + REPLACE + ".");
+            return;
+        }
+        switch (type.kind()) {
+            case SCALAR -> {}
+            case ARRAY, COLLECTION, LIST, SET, MAP, OPTIONAL -> {
+                for (int i = 0; i < type.parts().size(); i++) {
+                    compareTypes(
+                            what, old.parts().get(i).type(), type.parts().get(i).type(), isResult);
+                }
+            }
+            case RECORD, ENUM, SEALED, EXCEPTION -> {
+                if (visited.add(new Visit(keyBefore, key, isResult))) {
+                    compareParts(old, type, isResult);
+                }
+            }
+        }
+    }
+
+    private void compareParts(Type old, Type type, boolean isResult) {
+        String noun =
+                switch (type.kind()) {
+                    case ENUM -> "constant";
+                    case SEALED -> "subclass";
+                    case EXCEPTION -> "field";
+                    default -> "component";
+                };
+        for (Part was : old.parts()) {
+            String what = noun + " " + type.name() + "." + was.name();
+            Part part = find(type.parts(), Part::name, was.name());
+            if (part == null) {
+                conflicts.add("The " + what + " is missing. If it was renamed, mark it @Formerly(\"" + was.name()
+                        + "\"). Otherwise keep it, or " + REPLACE + ".");
+            } else {
+                compareKept(what, was, part, isResult);
+            }
+        }
+        for (Part part : type.parts()) {
+            if (find(old.parts(), Part::name, part.name()) == null) {
+                checkAddition(noun + " " + type.name() + "." + part.name(), part.since());
+            }
+        }
+        // Sorted collections follow the order of constants, and nodes compare the JSON of results.
+        boolean isOrdered = type.kind() == Kind.ENUM || (type.kind() == Kind.RECORD && isResult);
+        if (isOrdered && !commonNames(old, type).equals(commonNames(type, old))) {
+            conflicts.add("The " + noun + "s of " + type.name() + " have another order: restore the order "
+                    + String.join(", ", commonNames(old, type)) + ".");
+        }
+    }
+
+    private static List<String> commonNames(Type type, Type other) {
+        return type.parts().stream()
+                .map(Part::name)
+                .filter(name -> find(other.parts(), Part::name, name) != null)
+                .toList();
+    }
+
+    private void checkAddition(String what, int since) {
+        if (hasOtherMembers && since < nextVersion()) {
+            conflicts.add(
+                    "The " + what + " is new, and the other nodes may lack it: mark it @Since(" + nextVersion() + ").");
+        }
+    }
+
+    private void reportOtherVersion(String what, int since) {
+        conflicts.add("The " + what + " has another version than before: "
+                + (since == 1 ? "remove its @Since." : "mark it @Since(" + since + ")."));
+    }
+
+    private static <T> @Nullable T find(List<T> all, Function<T, String> name, String wanted) {
+        return all.stream()
+                .filter(each -> name.apply(each).equals(wanted))
+                .findFirst()
+                .orElse(null);
+    }
+}

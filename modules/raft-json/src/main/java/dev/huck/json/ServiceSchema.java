@@ -1,0 +1,175 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.raft.api.DiskState;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What a typed service's writes look like in the log. Clusters store its JSON, so later builds must read it. Reads are left
+ * out, because they are never logged.
+ *
+ * @param newestVersion the newest version that the program supports
+ * @param types all types that the writes use, by their full names in Java
+ * @param stateFields see {@link StateFieldTypes}; empty for a state on disk
+ */
+record ServiceSchema(
+        int newestVersion, List<Write> writes, SortedMap<String, Type> types, SortedMap<String, String> stateFields) {
+    /** The type of a method without a result, and of an enum's constant. */
+    static final String NO_TYPE = "void";
+
+    /**
+     * A write method.
+     *
+     * @param command the name in the log
+     * @param retired the first version without the method; 0 if the method is not retired
+     * @param parameters their names are empty if the program was compiled without them
+     * @param exceptions named by their error codes
+     */
+    record Write(
+            String command,
+            String javaName,
+            int since,
+            int retired,
+            List<Part> parameters,
+            String result,
+            List<Part> exceptions) {}
+
+    /**
+     * A parameter, component, field, constant, subclass or element type.
+     *
+     * @param name the {@linkplain StoredNames stored name}
+     * @param type a key of {@link #types}
+     */
+    record Part(String name, String type, int since) {}
+
+    /**
+     * A type.
+     *
+     * @param name the simple name, with the type arguments
+     */
+    record Type(Kind kind, String name, List<Part> parts) {}
+
+    enum Kind {
+        SCALAR,
+        ARRAY,
+        COLLECTION,
+        LIST,
+        SET,
+        MAP,
+        OPTIONAL,
+        RECORD,
+        ENUM,
+        SEALED,
+        EXCEPTION
+    }
+
+    static ServiceSchema of(ServiceInterface service, Class<?> state, int newestVersion) {
+        ServiceSchema schema = new ServiceSchema(
+                newestVersion,
+                new ArrayList<>(),
+                new TreeMap<>(),
+                DiskState.class.isAssignableFrom(state) ? new TreeMap<>() : StateFieldTypes.of(state));
+        schema.types.put(NO_TYPE, new Type(Kind.SCALAR, NO_TYPE, List.of()));
+        service.methods().stream()
+                .filter(ServiceMethod::isWrite)
+                .forEach(method -> schema.writes.add(method.describeIn(schema)));
+        return schema;
+    }
+
+    static ServiceSchema parse(String json) throws JsonProcessingException {
+        return ValueCodec.JSON
+                .readerFor(ServiceSchema.class)
+                .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .readValue(json);
+    }
+
+    String toJson() {
+        try {
+            return ValueCodec.JSON.writeValueAsString(this);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Type type(String key) {
+        return Objects.requireNonNull(types.get(key), key);
+    }
+
+    /** Adds a type and all types in it, and returns its key. */
+    String add(JavaType type) {
+        String key = type.toCanonical();
+        if (types.containsKey(key)) {
+            return key;
+        }
+        Class<?> raw = type.getRawClass();
+        Kind kind = kindOf(raw);
+        List<Part> parts = new ArrayList<>();
+        types.put(key, new Type(kind, simpleName(type), parts));
+        switch (kind) {
+            case SCALAR -> {}
+            case ARRAY, COLLECTION, LIST, SET, OPTIONAL -> parts.add(new Part("", add(type.getContentType()), 1));
+            case MAP -> {
+                parts.add(new Part("", add(type.getKeyType()), 1));
+                parts.add(new Part("", add(type.getContentType()), 1));
+            }
+            case RECORD, ENUM, EXCEPTION -> {
+                for (Field field : StoredNames.fields(raw)) {
+                    String content = kind == Kind.ENUM ? NO_TYPE : add(ServiceTypes.typeOf(field, type));
+                    parts.add(new Part(StoredNames.of(field), content, SinceModule.since(field)));
+                }
+            }
+            case SEALED -> {
+                for (Class<?> each : SealedInterfaces.implementations(raw)) {
+                    String content = add(ServiceTypes.subtype(type, each));
+                    parts.add(new Part(StoredNames.of(each), content, SealedInterfaces.since(raw, each)));
+                }
+            }
+        }
+        return key;
+    }
+
+    private static Kind kindOf(Class<?> type) {
+        if (type.isArray()) {
+            return Kind.ARRAY;
+        } else if (type.isEnum()) {
+            return Kind.ENUM;
+        } else if (type.isRecord()) {
+            return Kind.RECORD;
+        } else if (Throwable.class.isAssignableFrom(type)) {
+            return Kind.EXCEPTION;
+        } else if (SealedInterfaces.isSealed(type)) {
+            return Kind.SEALED;
+        }
+        return Map.<Class<?>, Kind>of(
+                        Collection.class, Kind.COLLECTION,
+                        List.class, Kind.LIST,
+                        Set.class, Kind.SET,
+                        Map.class, Kind.MAP,
+                        Optional.class, Kind.OPTIONAL)
+                .getOrDefault(type, Kind.SCALAR);
+    }
+
+    private static String simpleName(JavaType type) {
+        List<JavaType> arguments =
+                type.isArrayType() ? List.of() : type.getBindings().getTypeParameters();
+        return type.getRawClass().getSimpleName()
+                + (arguments.isEmpty()
+                        ? ""
+                        : arguments.stream()
+                                .map(ServiceSchema::simpleName)
+                                .collect(Collectors.joining(", ", "<", ">")));
+    }
+}

@@ -1,0 +1,164 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
+
+/**
+ * Executes a committed entry: makes all of the entry's changes to the state, with the entry's time and random seed. A
+ * running node, a rebuild and a restore all use this class, so they reach the same state. For one thread.
+ */
+final class EntryExecutor {
+    /** Connects an entry to the clients and peers of a running node. It must not change the replicated state. */
+    interface Listener {
+        /** Called before the first entry of a term cancels all blocked commands. */
+        default void onNewTerm(LogEntry entry) {}
+
+        /** Called after a configuration is applied, and before it cancels any blocked commands. */
+        default void onConfiguration(long index, boolean cancelsBlockedCommands) {}
+
+        /** Passes the current command to the {@code CommittedCommandRunner}, with the receiver of its reply. */
+        void run(EntryCommandReader call, AppliedWriteContext context) throws StateMachineFault;
+
+        /** Called after work that belongs to no client's command. */
+        default void onEffectsProcessed() {}
+
+        /** Handles a report or decision about a failed step, and returns false to abandon the entry. */
+        default boolean onFailedStepCommand(FailedStepCommand command, LogEntry entry, int ordinal) {
+            return true;
+        }
+    }
+
+    private final ReplicatedState state;
+    private final WriteExecutor writes;
+    private final AppliedWriteContext context;
+    private final BlockedCommandWaker waker;
+    private final Listener listener;
+    private final VersionRange versions;
+
+    /** @param context the context that is reused for all commands */
+    EntryExecutor(
+            ReplicatedState state,
+            WriteExecutor writes,
+            AppliedWriteContext context,
+            BlockedCommandWaker waker,
+            Listener listener) {
+        this.state = state;
+        this.writes = writes;
+        this.context = context;
+        this.waker = waker;
+        this.listener = listener;
+        this.versions = state.machine().versions();
+        context.observer(state.observer());
+    }
+
+    /**
+     * Executes the entry after the state's applied index.
+     *
+     * @return false if the listener has abandoned the entry; the state must then be rebuilt
+     * @throws StateMachineFault if the state can't be trusted any more
+     */
+    boolean execute(LogEntry entry) throws StateMachineFault {
+        if (entry.term() != state.term()) {
+            // A new leader does not know which blocked clients are still connected.
+            listener.onNewTerm(entry);
+            state.blockedCommands().clear();
+        }
+        writes.beginEntry(entry);
+        long nanos = LogEntryCodec.stamp(entry.payload());
+        byte type = LogEntryCodec.type(entry.payload());
+        try {
+            switch (type) {
+                case LogEntryCodec.NOOP -> {}
+                case LogEntryCodec.CONFIGURATION ->
+                    configure(LogEntryCodec.configuration(entry.index(), entry.payload()));
+                case LogEntryCodec.COMMANDS -> {
+                    if (!runCommands(entry)) {
+                        return false;
+                    }
+                    nanos = context.nanos();
+                }
+                default ->
+                    throw new StateMachineFault(new IllegalStateException(
+                            "an entry has type " + type + ", written by a newer version of Huck; update this node"));
+            }
+        } catch (StateMachineFault e) {
+            context.abandon();
+            throw e;
+        }
+        writes.outcomes().endEntry(entry);
+        state.applied(entry.index(), entry.term(), nanos);
+        state.digest().applied(entry);
+        return true;
+    }
+
+    private void configure(Configuration configuration) throws StateMachineFault {
+        if (configuration.machine() > versions.newest()) {
+            throw new StateMachineFault(IncompatibleProgramException.versionUnknown(
+                    configuration.index(), configuration.machine(), versions));
+        }
+        state.configured(configuration);
+        // Without ticks, the blocked commands would never time out.
+        boolean cancels =
+                !state.allSupportBlocking() && !state.blockedCommands().isEmpty();
+        listener.onConfiguration(configuration.index(), cancels);
+        if (cancels) {
+            state.blockedCommands().clear();
+        }
+    }
+
+    private boolean runCommands(LogEntry entry) throws StateMachineFault {
+        EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
+        int version = state.configuration().machine();
+        context.version(version);
+        context.beginEntry(
+                entry.index(),
+                entry.term(),
+                calls.count(),
+                LogEntryCodec.stamp(entry.payload()),
+                LogEntryCodec.seed(entry.payload()),
+                state.readContext().appliedNanos());
+        for (int ordinal = 0; next(calls); ordinal++) {
+            Command command = calls.command();
+            if (version < versions.oldest() && (!calls.isEngineCommand() || InternalLogCommands.isTick(command))) {
+                throw new StateMachineFault(IncompatibleProgramException.versionDropped(
+                        command, entry.index(), ordinal, version, versions));
+            }
+            context.moveTo(ordinal);
+            listener.run(calls, context);
+            if (context.hasPendingEffects()) {
+                waker.processEffects(context);
+                listener.onEffectsProcessed();
+            }
+            if (calls.isEngineCommand()) {
+                FailedStepCommand failedStep = FailedStepCommand.decode(command);
+                if (failedStep != null && !listener.onFailedStepCommand(failedStep, entry, ordinal)) {
+                    return false;
+                }
+                waker.afterInternalCommand(command, context);
+                listener.onEffectsProcessed();
+            }
+            state.commandApplied(entry.index(), context.nanos());
+        }
+        return true;
+    }
+
+    private static boolean next(EntryCommandReader calls) throws StateMachineFault {
+        try {
+            return calls.next();
+        } catch (RuntimeException e) {
+            throw new StateMachineFault(e);
+        }
+    }
+}

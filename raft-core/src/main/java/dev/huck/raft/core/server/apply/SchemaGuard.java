@@ -1,0 +1,131 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.SchemaAnnouncement;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.storage.SchemaFile;
+import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.SchemaTable;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks this node's program against the cluster's recorded schema, and announces the program's own schema. State
+ * machine thread only.
+ */
+final class SchemaGuard {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final long self;
+    private final ReplicatedState state;
+    private final NodeEnvironment environment;
+    private final EventThread machineThread;
+    private final EventThread fileThread;
+    private final ConnectedClients clients;
+    private final String ownSchema;
+
+    private SchemaFile saved = SchemaFile.NONE;
+    private String checkedSchema = "";
+    private boolean isAnnouncing;
+    private volatile boolean isAnnounced;
+
+    /** @param self this node's store id */
+    SchemaGuard(
+            long self,
+            ReplicatedState state,
+            NodeEnvironment environment,
+            EventThread machineThread,
+            EventThread fileThread,
+            ConnectedClients clients) {
+        this.self = self;
+        this.state = state;
+        this.environment = environment;
+        this.machineThread = machineThread;
+        this.fileThread = fileThread;
+        this.clients = clients;
+        this.ownSchema = SchemaTable.schemaOf(state.machine());
+    }
+
+    /** Throws {@link IncompatibleProgramException} if the program contradicts the schema that this node saw last. */
+    void checkSavedSchema() throws IOException {
+        if (!environment.isLogVolatile()) {
+            saved = SchemaFile.read(environment.disk());
+            SchemaTable.check(state.machine(), saved.schema(), saved.hasOtherMembers());
+        }
+    }
+
+    /** Throws {@link IncompatibleProgramException} if the program can't apply the entries after the current state. */
+    void checkRecordedSchema() {
+        String recorded = state.clients().schemas().recorded();
+        if (!recorded.equals(checkedSchema)) {
+            checkedSchema = recorded;
+            SchemaTable.check(state.machine(), recorded, false);
+        }
+    }
+
+    /**
+     * Saves the recorded schema, and announces this program's schema. Call after a batch, once the log is replayed.
+     *
+     * @throws IncompatibleProgramException if the program can't run beside the other members
+     */
+    void endBatch() {
+        SchemaTable table = state.clients().schemas();
+        if (ownSchema.isEmpty() && table.isEmpty() && saved.schema().isEmpty()) {
+            if (!isAnnounced) {
+                isAnnounced = true;
+            }
+            return;
+        }
+        Configuration configuration = state.configuration();
+        if (configuration.member(self) == null) {
+            return;
+        }
+        boolean hasOtherMembers =
+                configuration.members().size() > 1 && !table.recorded().isEmpty();
+        if (hasOtherMembers != saved.hasOtherMembers() || !table.recorded().equals(saved.schema())) {
+            SchemaTable.check(state.machine(), table.recorded(), hasOtherMembers);
+            save(new SchemaFile(table.recorded(), hasOtherMembers));
+        }
+        announceIfNeeded();
+        isAnnounced = !table.needsAnnouncement(self, ownSchema);
+    }
+
+    /** Whether the log is replayed, and this node need not announce its schema. Thread-safe. */
+    boolean isAnnounced() {
+        return isAnnounced;
+    }
+
+    private void save(SchemaFile file) {
+        saved = file;
+        fileThread.execute(() -> {
+            try {
+                file.write(environment.disk());
+            } catch (IOException e) {
+                LOG.warn("can't save the schema, so only a replay of the log checks it: {}", IoErrors.describe(e));
+            }
+        });
+    }
+
+    private void announceIfNeeded() {
+        if (isAnnouncing || !state.clients().schemas().needsAnnouncement(self, ownSchema)) {
+            return;
+        }
+        isAnnouncing = true;
+        InternalClient client = clients.openForwarding();
+        var unused = client.write(new SchemaAnnouncement(self, ownSchema).encode())
+                .thenRun(() -> {
+                    client.close();
+                    machineThread.schedule(RETRY_NANOS, () -> {
+                        isAnnouncing = false;
+                        announceIfNeeded();
+                    });
+                });
+    }
+}

@@ -1,0 +1,53 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.cluster.Configuration;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests a snapshot when the state machine's version in use has risen, so that no replay needs the entries of the
+ * older versions. State machine thread only.
+ */
+final class VersionSnapshotTrigger {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    private final Replicator replicator;
+    /** The version of the last configuration; 0 if there was none. */
+    private int version;
+    /** The configuration that has raised the version, until a snapshot includes it. Any thread may use it. */
+    private final AtomicReference<@Nullable Configuration> unsaved = new AtomicReference<>();
+
+    VersionSnapshotTrigger(Replicator replicator) {
+        this.replicator = replicator;
+    }
+
+    /** Continues from a state that is empty, or was restored from a snapshot. */
+    void onStateReplaced(Configuration configuration) {
+        version = configuration.members().isEmpty() ? 0 : configuration.machine();
+        unsaved.set(null);
+    }
+
+    /** Looks at the configuration after an entry was applied. */
+    void onApplied(Configuration configuration) {
+        if (configuration.machine() > version && !configuration.members().isEmpty()) {
+            if (version != 0) {
+                unsaved.set(configuration);
+                replicator.requestPersist();
+            }
+            version = configuration.machine();
+        }
+    }
+
+    /** Asks again if the snapshot had begun before the version rose. Thread-safe. */
+    void onSnapshotSaved(long index) {
+        Configuration raised = unsaved.get();
+        if (raised != null && index < raised.index()) {
+            replicator.requestPersist();
+        } else if (raised != null && unsaved.compareAndSet(raised, null)) {
+            LOG.info("version {} is in use, and this node no longer needs the older versions", raised.machine());
+        }
+    }
+}
