@@ -43,7 +43,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.Transaction;
 
 /**
- * The cluster clients of {@link ShardedClusterClientsIT}, with the settings in docs/redis/shards.md. When a client connects, it
+ * The cluster clients of {@link ShardedClusterClientsIT}, with the settings in docs/redis/clients.md. When a client connects, it
  * increments two keys with one hash tag in a pipeline, a transaction and a script, and receives a message of its own. Afterwards
  * it increments the key {@code KEY:NUMBER} for each number, and so writes to all shards.
  */
