@@ -10,7 +10,8 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.core.group.routing.ChannelSubscription;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientKind;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.List;
 import java.util.Optional;
@@ -90,10 +91,7 @@ record ClusterGroups(GroupHost host) implements Groups {
     public Runnable listen(String name, String channel, MessageListener listener) {
         RunningReplica home = home();
         return new ChannelSubscription(
-                        client -> host.openSession(
-                                client,
-                                connection ->
-                                        ClientHandler.ofRouted(connection, home.context(), home.runner(), true, 0)),
+                        client -> new ClientSession(client, home.context(), home.runner(), ClientKind.EXTERNAL, null),
                         host,
                         name,
                         channel,

@@ -7,18 +7,19 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.env.GroupFrames;
+import dev.huck.raft.core.group.routing.ConnectionRouter;
 import dev.huck.raft.core.group.routing.GroupLocator;
-import dev.huck.raft.core.group.routing.RoutingSession;
 import dev.huck.raft.core.group.routing.ShardLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientChannels;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
+import dev.huck.raft.core.server.connection.RouterFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +27,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a node to its groups: to their frames, their clients and their end. A node that has only the default group starts
  * no thread and no timer here. Thread-safe.
  */
-public final class GroupHost implements GroupContext, GroupLocator {
+public final class GroupHost implements GroupContext, RouterFactory, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
     private final ShardLocator shards = new NodeShards(this);
     private final AtomicLong version = new AtomicLong();
@@ -195,8 +195,13 @@ public final class GroupHost implements GroupContext, GroupLocator {
     }
 
     @Override
-    public RoutingSession openSession(ClientConnection connection, Function<ClientConnection, ClientHandler> handlers) {
-        return new RoutingSession(connection, handlers, this);
+    public boolean routesToShards() {
+        return shards().count() > 0;
+    }
+
+    @Override
+    public ClientChannels openRouter(ClientSession session, String group) {
+        return new ConnectionRouter(session, this, group);
     }
 
     @Override

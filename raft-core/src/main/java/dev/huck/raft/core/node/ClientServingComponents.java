@@ -34,7 +34,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
@@ -280,7 +280,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @return the handler that receives the connection's commands
      */
     public Session connected(ClientConnection connection) {
-        return group.openSession(connection, routed -> new ClientHandler(routed, context(), runner()));
+        return new ClientSession(connection, context(), runner());
     }
 
     /** Opens an in-process client with all permissions. */

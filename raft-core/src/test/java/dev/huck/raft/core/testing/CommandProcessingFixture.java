@@ -31,7 +31,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
@@ -184,11 +184,11 @@ public final class CommandProcessingFixture {
     /** A fake client connection and the server's handler for it. */
     public final class TestClient {
         public final TestConnection connection;
-        public final ClientHandler session;
+        public final ClientSession session;
 
         public TestClient(boolean resp3) {
             connection = new TestConnection(resp3);
-            session = new ClientHandler(connection, context, machines);
+            session = new ClientSession(connection, context, machines);
         }
 
         /** Sends commands in one batch; each command is a string of words separated by spaces. */

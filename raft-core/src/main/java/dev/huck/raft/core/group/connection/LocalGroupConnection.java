@@ -4,29 +4,30 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
-import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.ResolvedCommand;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to the server of a group on this node. */
 public final class LocalGroupConnection implements GroupConnection {
-    private final ClientHandler handler;
+    private final GroupChannel channel;
     private final RecordingConnection output;
     private final Consumer<LocalGroupConnection> onClose;
     private long commands;
 
     /**
-     * @param handler writes to {@code output}
+     * @param channel writes to {@code output}
      * @param onClose called when this connection is closed
      */
     public LocalGroupConnection(
-            ClientHandler handler, RecordingConnection output, Consumer<LocalGroupConnection> onClose) {
-        this.handler = handler;
+            GroupChannel channel, RecordingConnection output, Consumer<LocalGroupConnection> onClose) {
+        this.channel = channel;
         this.output = output;
         this.onClose = onClose;
-        output.attach(handler);
+        output.attach(channel);
     }
 
     /** Whether a command is answered with pushed messages instead of a reply. */
@@ -38,35 +39,47 @@ public final class LocalGroupConnection implements GroupConnection {
         };
     }
 
-    /** Returns the handler, prepared for the given settings. */
-    public ClientHandler handler(ConnectionSettings settings) {
-        if (output.update(settings)) {
-            handler.restore(settings);
-        }
-        return handler;
+    private GroupChannel channel(ConnectionSettings settings) {
+        output.use(settings);
+        return channel.using(settings);
     }
 
     @Override
     public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
         if (changesSubscriptions(command)) {
-            run(each -> each.submit(command, options), settings);
+            run(each -> each.submit(command, options, settings), settings);
         } else {
             commands++;
-            handler(settings).submit(command, options);
+            channel(settings).submit(command, options, settings);
+        }
+    }
+
+    /**
+     * Like {@link #submit}, for a command whose memory the client's router has reserved.
+     *
+     * @param resolved null if the router has not resolved the command
+     */
+    public void submitReserved(
+            Command command, @Nullable ResolvedCommand resolved, ReadOptions options, ConnectionSettings settings) {
+        if (changesSubscriptions(command)) {
+            submit(command, options, settings);
+        } else {
+            commands++;
+            channel(settings).submitReserved(resolved == null ? channel.resolve(command) : resolved, options);
         }
     }
 
     /** Runs an operation that writes at most one reply. An operation without a reply is answered with an empty one. */
-    public void run(Consumer<ClientHandler> operation, ConnectionSettings settings) {
+    public void run(Consumer<GroupChannel> operation, ConnectionSettings settings) {
         long number = ++commands;
-        operation.accept(handler(settings));
-        handler.reply(sink -> output.recorder().endCommand(number));
+        operation.accept(channel(settings));
+        channel.reply(sink -> output.recorder().endCommand(number));
     }
 
     @Override
     public void track(@Nullable TrackingOptions options, ConnectionSettings settings) {
         commands++;
-        handler(settings)
+        channel(settings)
                 .track(
                         options == null
                                 ? null
@@ -77,29 +90,29 @@ public final class LocalGroupConnection implements GroupConnection {
 
     @Override
     public void flush() {
-        handler.flush();
+        channel.flush();
     }
 
     @Override
     public void consumed(long bytes) {
         if (output.consumed(bytes)) {
-            handler.writable();
+            channel.writable();
         }
     }
 
     @Override
     public void inputEnded() {
-        handler.inputEnded();
+        channel.inputEnded();
     }
 
     @Override
     public CompletionStage<Boolean> unblock(boolean withError) {
-        return handler.unblockSelf(withError);
+        return channel.unblock(withError);
     }
 
     @Override
     public void close() {
-        handler.closed();
+        channel.closed();
         onClose.accept(this);
     }
 }

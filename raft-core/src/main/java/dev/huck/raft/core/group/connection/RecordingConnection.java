@@ -7,8 +7,8 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.OutputRecorder;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
-import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.SingleReplyConnection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,13 +16,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The connection that a group's {@link ClientHandler} writes to when its client uses several groups. */
+/** The connection that a group's {@link GroupChannel} writes to when its client uses several groups. */
 public final class RecordingConnection implements ClientConnection, SingleReplyConnection {
     private final ClientDescription client;
     private final GroupConnection.Listener listener;
     private final OutputRecorder recorder = new OutputRecorder();
     private final AtomicLong unconsumedBytes = new AtomicLong();
-    private volatile @Nullable ClientHandler handler;
+    private volatile @Nullable GroupChannel handler;
     private volatile @Nullable ConnectionSettings settings;
 
     public RecordingConnection(ClientDescription client, GroupConnection.Listener listener) {
@@ -30,17 +30,15 @@ public final class RecordingConnection implements ClientConnection, SingleReplyC
         this.listener = listener;
     }
 
-    void attach(ClientHandler writer) {
+    void attach(GroupChannel writer) {
         handler = writer;
     }
 
-    /** Sets the settings for the following commands, and returns whether they have changed. */
-    boolean update(ConnectionSettings current) {
-        if (current.isSame(settings)) {
-            return false;
+    /** Sets the settings for the following commands. */
+    void use(ConnectionSettings current) {
+        if (!current.isSame(settings)) {
+            settings = current;
         }
-        settings = current;
-        return true;
     }
 
     OutputRecorder recorder() {
@@ -86,7 +84,7 @@ public final class RecordingConnection implements ClientConnection, SingleReplyC
     }
 
     private void deliver(List<RecordedOutput> outputs) {
-        ClientHandler writer = handler;
+        GroupChannel writer = handler;
         if (writer == null || outputs.isEmpty()) {
             return;
         }

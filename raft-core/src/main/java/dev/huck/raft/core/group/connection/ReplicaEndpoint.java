@@ -1,7 +1,7 @@
 package dev.huck.raft.core.group.connection;
 
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ReplicaEndpoint implements GroupEndpoint {
         synchronized (this) {
             if (!isRetired) {
                 RecordingConnection output = new RecordingConnection(client, listener);
-                ClientHandler handler = ClientHandler.ofRouted(output, context, runner, client.isTrusted(), seenIndex);
+                GroupChannel handler = GroupChannel.open(output, context, runner, client.isTrusted(), seenIndex);
                 LocalGroupConnection connection = new LocalGroupConnection(handler, output, this::remove);
                 connections.put(connection, listener);
                 return connection;

@@ -65,7 +65,7 @@ final class RelayMessageReader {
 
     ConnectionSettings settings() {
         ConnectionPrincipal.Login login = flag() ? new ConnectionPrincipal.Login(text(), flag(), flag()) : null;
-        return new ConnectionSettings(login, text(), in.getInt(), in.getInt(), flag(), flag(), readOptions());
+        return new ConnectionSettings(login, text(), in.getInt(), in.getInt(), flag(), flag(), readOptions(), null);
     }
 
     ReadOptions readOptions() {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
+import dev.huck.raft.core.server.connection.ClientSession;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChannelSubscription {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Function<ClientConnection, RoutingSession> sessions;
+    private final Function<ClientConnection, ClientSession> sessions;
     private final GroupLocator locator;
     private final String group;
     private final String channel;
@@ -27,7 +28,7 @@ public final class ChannelSubscription {
 
     /** @param sessions opens a session with all permissions */
     public ChannelSubscription(
-            Function<ClientConnection, RoutingSession> sessions,
+            Function<ClientConnection, ClientSession> sessions,
             GroupLocator locator,
             String group,
             String channel,
@@ -68,7 +69,7 @@ public final class ChannelSubscription {
     /** One attempt to subscribe. */
     private final class Subscriber implements ClientConnection {
         private final ReplyResultCollector messages = new ReplyResultCollector();
-        private final RoutingSession session = sessions.apply(this);
+        private final ClientSession session = sessions.apply(this);
 
         @Override
         public String remote() {

@@ -1,10 +1,13 @@
 package dev.huck.raft.core.group.routing;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.group.connection.GroupConnection;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.connection.SwitchableConnection;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -18,6 +21,9 @@ import org.slf4j.Logger;
  */
 final class ClientOutput {
     private static final Logger LOG = EngineLogger.of(ClientOutput.class);
+
+    /** The memory of a command beside its bytes, in the router and in its channel. */
+    private static final int COMMAND_OVERHEAD_BYTES = 256 + QueuedClientCommand.OVERHEAD;
 
     final RouterLock lock = new RouterLock(this::afterEvents);
     final ReplyMerger merger = new ReplyMerger();
@@ -34,6 +40,13 @@ final class ClientOutput {
     /** The bytes that were written while the client did not read, by the connection that must be told later. */
     private final Map<GroupConnection, Long> unconsumed = new LinkedHashMap<>();
 
+    /** The last command of the current batch, whose slot holds the memory of an array that several commands share. */
+    private @Nullable Command lastCommand;
+
+    private ReplyMerger.@Nullable Slot lastSlot;
+    /** When the current batch of the client's commands began; 0 before its first command. */
+    private long batchTime;
+
     private boolean isWriting;
     private boolean isDisconnecting;
     private volatile boolean isClosed;
@@ -42,6 +55,42 @@ final class ClientOutput {
         this.client = connection.client();
         this.backpressure = new ConnectionBackpressure(budget, connection::setRouterReading);
         this.maxWaitingBytes = budget.connectionLimit();
+    }
+
+    /** Reserves a command's memory, for all channels, and the place of its reply. Returns null if the budget is used up. */
+    ReplyMerger.@Nullable Slot reserve(Command command) {
+        long bytes = COMMAND_OVERHEAD_BYTES + command.heldBytes();
+        long array = command.heldBytes() - command.ownBytes();
+        ReplyMerger.Slot sharing =
+                lastCommand != null && lastCommand.sharesArrayWith(command) && lastSlot != null && !lastSlot.isTaken()
+                        ? lastSlot
+                        : null;
+        if (!backpressure.tryReserve(sharing == null ? bytes : bytes - array)) {
+            return null;
+        }
+        if (sharing != null) {
+            sharing.release(array);
+        }
+        lastCommand = command;
+        lastSlot = merger.reserve(bytes);
+        return lastSlot;
+    }
+
+    /** Returns when the current batch of the client's commands began. */
+    long batchTime(RouteContext context) {
+        if (batchTime == 0) {
+            batchTime = context.now();
+        }
+        return batchTime;
+    }
+
+    /** Passes the batch on. Connection's thread only, without the lock. */
+    void endBatch() {
+        lock.post(() -> {
+            batchTime = 0;
+            lastCommand = null;
+            lastSlot = null;
+        });
     }
 
     /** Flushes a connection at the end of the current batch. */

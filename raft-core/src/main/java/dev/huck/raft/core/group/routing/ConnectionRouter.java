@@ -1,21 +1,20 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.group.connection.LocalGroupConnection;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
-import dev.huck.raft.core.server.command.ReadConsistencyCommands;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientChannels;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.SwitchableConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,20 +22,19 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of a client that has selected a group to that group, and the node's commands to the default group.
  * Connection's thread only, unless stated otherwise.
  */
-final class ConnectionRouter {
-    private static final int COMMAND_OVERHEAD_BYTES = 256;
+public final class ConnectionRouter implements ClientChannels {
 
     private static final String BUSY =
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
 
-    private final ClientConnection client;
+    private final ClientSession session;
     private final ClientOutput output;
     private final RouteContext context;
     private final GroupRoute homeRoute;
@@ -53,74 +51,79 @@ final class ConnectionRouter {
 
     private volatile GroupRoute selected;
 
-    // The state of the connection after the client's last command, which may still be delayed.
-    private ConnectionSettings settings;
-    private @Nullable TrackingOptions tracking;
+    // What the client's last command leads to. That command may still be delayed, or on its way to another node.
     private boolean isInTransaction;
     private volatile boolean listens;
 
-    /** Begins to route. Commands wait until the handler has answered those that it has already received. */
-    ConnectionRouter(
-            SwitchableConnection connection,
-            ClientHandler handler,
-            GroupLocator locator,
-            @Nullable TrackingOptions tracking) {
-        this.client = connection.client();
-        this.tracking = tracking;
-        this.settings = handler.settings(client.name(), client.protocol());
-        this.output = new ClientOutput(connection, handler.context().budget());
+    /**
+     * Begins to route. Commands wait until the session's first channel has answered those that it has already received.
+     *
+     * @param group the group that the client has selected without a command
+     */
+    public ConnectionRouter(ClientSession session, GroupLocator locator, String group) {
+        SwitchableConnection connection = session.connection();
+        GroupChannel channel = session.home();
+        this.session = session;
+        this.output = new ClientOutput(connection, channel.context().budget());
         this.context = new RouteContext(
                 output,
                 locator,
-                new ClientDescription(client.remote(), settings.login() == null, connection.isSingleReply()),
-                handler);
+                new ClientDescription(connection.remote(), session.isTrusted(), connection.isSingleReply()),
+                channel);
         this.homeRoute = new GroupRoute(context, Groups.DEFAULT, 0);
         this.selected = homeRoute;
         this.gate = new CommandGate(output.lock);
         gate.close();
         this.shardRoutes = new ShardRoutes(context, homeRoute, gate);
         this.home = homeRoute.connectHome(
-                handler, recording -> handler.reply(sink -> connection.switchAfterFlush(recording, gate::open)));
-        this.shards = new ShardRouter(shardRoutes, home::handler);
+                channel, recording -> channel.reply(sink -> connection.switchAfterFlush(recording, gate::open)));
+        this.shards = new ShardRouter(shardRoutes);
         output.touch(home);
+        if (!group.equals(Groups.DEFAULT)) {
+            inOrder(() -> use(group, GroupRoute.UNRESOLVED));
+        }
     }
 
     // ---- commands
 
-    void submit(Command command, ReadOptions options) {
+    @Override
+    public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
         output.lock.run(() -> {
-            RoutedCommand request = reserve(command, null, options);
+            RoutedCommand request = reserve(command, null, options, settings);
             if (request == null) {
                 return;
             }
             boolean isQueued = isInTransaction;
             observe(command);
-            gate.run(() -> route(request, command, isQueued));
+            if (gate.isClosed()) {
+                gate.run(() -> route(request, command, isQueued));
+            } else {
+                route(request, command, isQueued);
+            }
         });
     }
 
     /** Reserves the place of a reply, and memory. Returns null if the command is refused or the client has left. */
     private @Nullable RoutedCommand reserve(
-            @Nullable Command command, @Nullable Consumer<ClientHandler> operation, ReadOptions options) {
+            @Nullable Command command,
+            @Nullable Consumer<GroupChannel> operation,
+            ReadOptions options,
+            ConnectionSettings settings) {
         if (output.isEnding()) {
             return null;
         }
-        if (settings.protocol() != client.protocol() || !settings.name().equals(client.name())) {
-            settings = home.handler(settings).settings(client.name(), client.protocol());
-        }
-        long bytes = command == null ? 0 : COMMAND_OVERHEAD_BYTES + (long) command.encodedLength();
-        boolean fits = output.backpressure.tryReserve(bytes);
+        ReplyMerger.Slot reserved = command == null ? output.merger.reserve(0) : output.reserve(command);
+        ReplyMerger.Slot slot = reserved == null ? output.merger.reserve(0) : reserved;
         output.backpressure.begin(1);
-        ReplyMerger.Slot slot = output.merger.reserve(fits ? bytes : 0);
-        RoutedCommand request =
-                new RoutedCommand(command, operation, options, settings, tracking, slot, context.now(), slot::answer);
-        if (!fits) {
+        RoutedCommand request = new RoutedCommand(
+                command, null, true, operation, options, settings, slot, output.batchTime(context), slot);
+        if (reserved == null) {
             request.fail(BUSY);
             if (isInTransaction) {
                 output.disconnect(); // The transaction would run without this command.
             }
         }
-        return fits ? request : null;
+        return reserved == null ? null : request;
     }
 
     /** Follows the state that the transport asks about before the command has run. */
@@ -132,10 +135,9 @@ final class ConnectionRouter {
                         && (gate.isClosed()
                                 || machine == null
                                 || machine.commands().contains("multi"))
-                        && (!isSharded() || home.handler(settings).refusal(command) == null);
+                        && (!isSharded() || session.mayRun(command));
             }
             case "exec", "discard" -> isInTransaction = false;
-            case "raft" -> observeReadOptions(command);
             default -> {
                 if (!isInTransaction && LocalGroupConnection.changesSubscriptions(command)) {
                     listens = true;
@@ -144,22 +146,8 @@ final class ConnectionRouter {
         }
     }
 
-    private void observeReadOptions(Command command) {
-        if (isInTransaction || command.count() < 2 || !command.is(0, "read")) {
-            return;
-        }
-        try {
-            ReadOptions reads = ReadConsistencyCommands.options(command);
-            if (home.handler(settings).refusal(command) == null) {
-                change(handler -> handler.setReadOptions(reads));
-            }
-        } catch (CommandException invalid) {
-            // The handler reports the error.
-        }
-    }
-
     private void route(RoutedCommand request, Command command, boolean isQueued) {
-        String group = isQueued ? null : NodeCommands.selectedGroup(command, context.home());
+        String group = isQueued ? null : context.home().groupSelectedBy(command);
         if (group != null) {
             // Commands for a shard must not be overtaken through the route that the selection opens.
             shardRoutes.afterEarlierCommands(() -> select(request, group));
@@ -211,7 +199,7 @@ final class ConnectionRouter {
     }
 
     private void use(String group, long id) {
-        context.home().onGroupSelected(group);
+        session.onGroupSelected(group);
         routes.forEach(GroupRoute::closeWhenIdle);
         routes.removeIf(GroupRoute::isIdle);
         selected = group.equals(Groups.DEFAULT) ? homeRoute : new GroupRoute(context, group, id);
@@ -227,138 +215,96 @@ final class ConnectionRouter {
         }
     }
 
-    /** Selects a group without a command, for a new client. */
-    void select(String group) {
-        inOrder(() -> use(group, GroupRoute.UNRESOLVED));
-    }
-
     private void inOrder(Runnable task) {
         output.lock.run(() -> gate.run(task));
     }
 
     // ---- the transport's commands
 
-    /**
-     * Lets the default group's handler answer, in order with the client's commands.
-     *
-     * @param writer writes the reply instead of the handler; null for none
-     */
-    void answer(Consumer<ClientHandler> operation, @Nullable Consumer<ReplySink> writer) {
+    @Override
+    public void answer(Consumer<GroupChannel> operation, ConnectionSettings settings) {
+        answer(operation, settings, UnaryOperator.identity());
+    }
+
+    /** The reply still passes the default group's channel, which may delay it after a wrong password. */
+    @Override
+    public void reply(Consumer<ReplySink> respond, ConnectionSettings settings) {
+        answer(
+                channel -> {},
+                settings,
+                request -> request.answering(empty -> {
+                    output.consume(empty);
+                    request.onAnswer().accept(ReplyMerger.Item.of(client -> respond.accept(client.replies())));
+                }));
+    }
+
+    private void answer(
+            Consumer<GroupChannel> operation, ConnectionSettings settings, UnaryOperator<RoutedCommand> adapt) {
         output.lock.run(() -> {
-            RoutedCommand request = reserve(null, operation, ReadOptions.DEFAULT);
+            RoutedCommand request = reserve(null, operation, ReadOptions.DEFAULT, settings);
             if (request != null) {
-                inOrder(() -> homeRoute.add(
-                        writer == null
-                                ? request
-                                : request.answering(empty -> {
-                                    output.consume(empty);
-                                    request.onAnswer()
-                                            .accept(ReplyMerger.Item.of(
-                                                    connection -> writer.accept(connection.replies())));
-                                })));
+                gate.run(() -> homeRoute.add(adapt.apply(request)));
             }
         });
     }
 
-    /** Asks the default group's handler, as of the client's last command. */
-    <T extends @Nullable Object> T ask(Function<ClientHandler, T> question) {
-        return output.lock.call(() -> question.apply(home.handler(settings)));
-    }
-
-    /** Changes the connection's settings through the default group's handler. */
-    <T extends @Nullable Object> T update(Function<ClientHandler, T> change) {
-        return output.lock.call(() -> {
-            ClientHandler handler = home.handler(settings);
-            T result = change.apply(handler);
-            settings = handler.settings(client.name(), client.protocol());
-            home.handler(settings);
-            output.touch(home);
-            return result;
-        });
-    }
-
-    void change(Consumer<ClientHandler> change) {
-        update(handler -> {
-            change.accept(handler);
-            return true;
-        });
-    }
-
-    boolean selectDatabase(int database) {
-        if (database != 0 && output.lock.call(this::isShardedOrShard)) {
-            throw new CommandException("ERR SELECT is not allowed in cluster mode");
-        }
-        return output.lock.call(() -> {
-            Machine machine = selected.prototype();
-            boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
-            if (exists) {
-                settings = settings.withDatabase(database);
-                home.handler(settings);
-            }
-            return exists;
-        });
-    }
-
-    private boolean isShardedOrShard() {
-        return isSharded() || context.locator().directory().shards().shardOf(selected.name()) >= 0;
-    }
-
-    boolean track(@Nullable TrackingOptions options) {
-        return output.lock.call(() -> {
-            Machine machine = selected.prototype();
-            if (options != null && (machine == null || !machine.reportsKeys())) {
-                answer(handler -> handler.error(ClientHandler.NO_TRACKING_ERROR), null);
-                return false;
-            }
-            tracking = options;
-            // Each group turns tracking on before its next command. A client that listens to prefixes sends no command.
-            RoutedCommand request = new RoutedCommand(
-                    null, null, ReadOptions.DEFAULT, settings, options, null, context.now(), ignored -> {});
-            inOrder(() -> {
-                routes.forEach(route -> route.add(request));
-                if (isSharded()) {
-                    shards.track(request);
-                }
-            });
-            if (options == null || context.home().context().machine().reportsKeys()) {
-                answer(handler -> handler.track(options), null);
-            } else {
-                answer(handler -> handler.reply(ReplySink::ok), null);
-            }
-            return true;
-        });
-    }
-
-    /** Returns the connection to its initial state, in the default group. */
-    void reset() {
+    @Override
+    public void pause(long nanos) {
         output.lock.run(() -> {
-            answer(ClientHandler::reset, null);
-            settings = home.handler(settings).initialSettings();
-            tracking = null;
-            isInTransaction = false;
-            listens = false;
-            RoutedCommand request = new RoutedCommand(
-                    null, null, ReadOptions.DEFAULT, settings, null, null, context.now(), ignored -> {});
-            inOrder(() -> {
-                use(Groups.DEFAULT, 0);
-                shards.reset(request);
-                shards.track(request);
-            });
+            context.home().pause(nanos);
+            output.touch(home);
         });
     }
 
-    /** Returns a state machine of the selected group's kind; null if the kind is unknown. */
-    @Nullable
-    Machine selectedMachine() {
+    @Override
+    public boolean usesShards() {
+        return output.lock.call(
+                () -> isSharded() || context.locator().directory().shards().shardOf(selected.name()) >= 0);
+    }
+
+    /** Each group turns tracking on before its next command. A client that listens to prefixes sends no command. */
+    @Override
+    public void track(ConnectionSettings settings) {
+        RoutedCommand request = RoutedCommand.tracking(settings, context.now());
+        inOrder(() -> {
+            routes.forEach(route -> route.add(request));
+            if (isSharded()) {
+                shards.track(request);
+            }
+        });
+        if (settings.tracking() == null || context.home().machine().reportsKeys()) {
+            answer(channel -> channel.track(settings), settings);
+        } else {
+            reply(ReplySink::ok, settings);
+        }
+    }
+
+    @Override
+    public void reset(ConnectionSettings settings) {
+        answer(channel -> channel.reset(settings), settings);
+        isInTransaction = false;
+        listens = false;
+        RoutedCommand request = RoutedCommand.tracking(settings, context.now());
+        inOrder(() -> {
+            use(Groups.DEFAULT, 0);
+            shards.reset(request);
+            shards.track(request);
+        });
+    }
+
+    @Override
+    public @Nullable Machine machine() {
         return output.lock.call(() -> selected.prototype());
     }
 
-    boolean isInTransaction() {
-        return isInTransaction;
+    @Override
+    public boolean collects(Command command) {
+        return isInTransaction
+                && !context.home().context().commands().lookUp(command).hasFlag("never_queued");
     }
 
-    /** Ends the client's blocked command, and returns a stage that tells whether one was blocked. Thread-safe. */
-    CompletionStage<Boolean> unblock(boolean withError) {
+    @Override
+    public CompletionStage<Boolean> unblock(boolean withError) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         output.lock.post(() -> shardRoutes.used().stream()
                 .filter(GroupRoute::mayBeBlocked)
@@ -371,38 +317,49 @@ final class ConnectionRouter {
 
     // ---- state for any thread
 
-    boolean listens() {
-        return listens;
+    @Override
+    public boolean listens() {
+        return listens || context.home().listens();
     }
 
-    boolean isSubscribed() {
-        return listens && selected.hasState();
+    @Override
+    public boolean isSubscribed() {
+        return context.home().isSubscribed() || (listens && selected.hasState());
     }
 
-    boolean isBlocked() {
-        return selected.mayBeBlocked() || shardRoutes.used().stream().anyMatch(GroupRoute::mayBeBlocked);
+    @Override
+    public boolean isBlocked() {
+        return context.home().isBlocked()
+                || selected.mayBeBlocked()
+                || shardRoutes.used().stream().anyMatch(GroupRoute::mayBeBlocked);
     }
 
-    boolean isBusy() {
-        return !output.backpressure.isIdle();
+    @Override
+    public boolean isBusy() {
+        return context.home().isBusy() || !output.backpressure.isIdle();
     }
 
-    long highestIndexShown() {
+    @Override
+    public long highestIndexShown() {
         return isSharded() ? 0 : selected.seenIndex();
     }
 
     // ---- the connection
 
-    void flush() {
-        output.lock.post(() -> {});
+    @Override
+    public void flush() {
+        output.endBatch();
         output.backpressure.pauseIfFull();
     }
 
-    void writable() {
+    @Override
+    public void writable() {
+        context.home().writable();
         output.writable();
     }
 
-    void inputEnded() {
+    @Override
+    public void inputEnded() {
         output.lock.run(shardRoutes::inputEnded);
         inOrder(() -> {
             homeRoute.inputEnded();
@@ -410,7 +367,8 @@ final class ConnectionRouter {
         });
     }
 
-    void closed() {
+    @Override
+    public void closed() {
         output.lock.run(() -> {
             output.closed();
             // The routes fail the remaining commands, which releases their memory.

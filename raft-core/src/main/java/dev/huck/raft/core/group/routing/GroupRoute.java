@@ -13,7 +13,8 @@ import dev.huck.raft.core.group.connection.LocalGroupConnection;
 import dev.huck.raft.core.group.connection.RecordingConnection;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ShardTable;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.ResolvedCommand;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
@@ -84,14 +85,14 @@ final class GroupRoute {
         return name;
     }
 
-    /** Connects this route permanently to the default group's handler, and returns that connection. */
-    LocalGroupConnection connectHome(ClientHandler handler, Consumer<RecordingConnection> switcher) {
+    /** Connects this route permanently to the default group's channel, and returns that connection. */
+    LocalGroupConnection connectHome(GroupChannel channel, Consumer<RecordingConnection> switcher) {
         Link home = new Link(null);
         RecordingConnection recording = new RecordingConnection(context.client(), home);
-        LocalGroupConnection connection = new LocalGroupConnection(handler, recording, closed -> {});
+        LocalGroupConnection connection = new LocalGroupConnection(channel, recording, closed -> {});
         home.connection = connection;
         link = home;
-        prototype = handler.context().machine();
+        prototype = channel.machine();
         switcher.accept(recording);
         return connection;
     }
@@ -341,6 +342,10 @@ final class GroupRoute {
     }
 
     private @Nullable CommandSpec specOf(RoutedCommand request) {
+        ResolvedCommand resolved = request.resolved();
+        if (resolved != null && !resolved.lookup().isFound()) {
+            return resolved.spec();
+        }
         Machine machine = prototype();
         Command command = request.command();
         return machine == null || command == null ? null : machine.commands().spec(command);
@@ -394,13 +399,17 @@ final class GroupRoute {
         void send(RoutedCommand request) {
             GroupConnection to = connection();
             Command command = request.command();
-            Consumer<ClientHandler> operation = request.operation();
+            Consumer<GroupChannel> operation = request.operation();
             if (endpoint != null) {
                 updateTracking(request);
             }
             if (command != null) {
                 sent.add(request);
-                to.submit(command, request.options(), request.settings());
+                if (request.isReserved() && to instanceof LocalGroupConnection local) {
+                    local.submitReserved(command, request.resolved(), request.options(), request.settings());
+                } else {
+                    to.submit(command, request.options(), request.settings());
+                }
             } else if (operation != null && to instanceof LocalGroupConnection local) {
                 sent.add(request);
                 local.run(operation, request.settings());
@@ -413,14 +422,15 @@ final class GroupRoute {
 
         @SuppressWarnings("ReferenceEquality") // each change of the options creates a new instance
         private void updateTracking(RoutedCommand request) {
-            TrackingOptions wanted = request.tracking();
+            TrackingOptions wanted = request.settings().tracking();
             if (wanted != tracking) {
                 tracking = wanted;
                 invalidations = wanted == null ? invalidations : wanted.writer();
-                sent.add(request.trackingOnly());
+                RoutedCommand change = RoutedCommand.tracking(request.settings(), request.since());
+                sent.add(change);
                 resubscription = wanted == null || wanted.prefixes().isEmpty()
                         ? null
-                        : request.trackingOnly().answering(failed -> output.disconnect());
+                        : change.answering(failed -> output.disconnect());
                 connection().track(wanted, request.settings());
             }
         }

@@ -31,8 +31,8 @@ final class ReplyMerger {
     }
 
     /** The place of one command's reply, with the messages that must precede or follow that reply. */
-    static final class Slot {
-        private final long reservedBytes;
+    static final class Slot implements Consumer<Item> {
+        private long reservedBytes;
         private @Nullable List<Item> before;
         private @Nullable Item reply;
         private @Nullable List<Item> after;
@@ -42,8 +42,18 @@ final class ReplyMerger {
             this.reservedBytes = reservedBytes;
         }
 
-        void answer(Item item) {
+        @Override
+        public void accept(Item item) {
             reply = item;
+        }
+
+        boolean isTaken() {
+            return isTaken;
+        }
+
+        /** Leaves the release of some memory to a later slot. */
+        void release(long bytes) {
+            reservedBytes -= bytes;
         }
     }
 

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.group.connection.ClientDescription;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.GroupResolver;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.machine.RecordingApplier;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the routes of one client share.
  *
- * @param home the handler of the default group, which knows the client's user
+ * @param home the channel of the default group
  */
-record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, ClientHandler home) {
+record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, GroupChannel home) {
     long now() {
         return home.context().clock().getAsLong();
     }
@@ -33,12 +33,13 @@ record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription
      * of the group, so it works wherever the group's replicas are.
      */
     ReplyMerger.Item takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
-        RecordingApplier routing = new RecordingApplier(home.callerIn(group));
+        RecordingApplier routing =
+                new RecordingApplier(home.using(request.settings()).caller().in(group));
         if (prototype != null) {
             prototype.command(routing, Objects.requireNonNull(request.command()));
         }
         Function<ByteConnection, ByteHandler> opener = routing.opener();
-        Supplier<Client> clients = home.clientsOfCurrentUser();
+        Supplier<Client> clients = home.caller().clientsOfCurrentUser();
         return ReplyMerger.Item.of(connection -> {
             connection.flush();
             if (opener == null || !connection.takeOver(opener, () -> LocalClient.select(clients.get(), group))) {

@@ -12,14 +12,13 @@ import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.CommandLookup;
-import dev.huck.raft.core.server.connection.ConnectionSettings;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +36,15 @@ final class ShardRouter {
     private final MultiShardCommands multiShard;
     private final ShardedTransaction transaction;
     private final SessionGaps sessionGaps = new SessionGaps();
-    private final Function<ConnectionSettings, ClientHandler> home;
+    private final GroupChannel home;
+    private boolean hasReplayedLog;
 
-    /** @param home returns the default group's handler, prepared for a command's settings */
-    ShardRouter(ShardRoutes routes, Function<ConnectionSettings, ClientHandler> home) {
+    ShardRouter(ShardRoutes routes) {
         this.routes = routes;
         this.context = routes.context;
         this.multiShard = new MultiShardCommands(routes);
         this.transaction = new ShardedTransaction(routes);
-        this.home = home;
+        this.home = context.home();
     }
 
     private Machine machine() {
@@ -56,29 +55,37 @@ final class ShardRouter {
         return Objects.requireNonNull(machine().sharding(), "the state machine does not support shards");
     }
 
-    void route(RoutedCommand request, Command command) {
-        ClientHandler handler = home.apply(request.settings());
-        CommandLookup lookup = handler.context().commands().lookUp(command);
-        CommandSpec spec = lookup.isBuiltIn() ? null : machine().commands().spec(command);
+    /** Resolves a command, which then needs no further lookup or check of permissions on this node. */
+    void route(RoutedCommand unresolved, Command command) {
+        ResolvedCommand resolved = home.using(unresolved.settings()).resolve(command);
+        RoutedCommand request = unresolved.resolvedAs(resolved);
+        CommandLookup lookup = resolved.lookup();
+        CommandSpec spec = resolved.spec();
         try {
             if (transaction.isOpen() && !lookup.hasFlag("never_queued")) {
-                routeInTransaction(request, command, spec, handler);
-            } else if (handler.mayBeSubscribedInResp2() && handler.isSubscribed()) {
-                routes.home.add(request);
+                routeInTransaction(request, resolved);
+            } else if (resolved.refusal() != null
+                    || spec == null
+                    || !spec.arity().accepts(command.count())
+                    || (lookup.isFound() && !lookup.isBuiltIn())
+                    || (home.mayBeSubscribedInResp2() && home.isSubscribed())) {
+                routes.home.add(request); // The channel reports the error.
             } else if (lookup.isBuiltIn()) {
-                routeBuiltIn(request, command, handler);
-            } else if (spec == null || !spec.arity().accepts(command.count())) {
-                routes.home.add(request); // The handler reports the error.
+                routeBuiltIn(request, command, spec);
+            } else if (spec.keySpecs().isEmpty()) {
+                routeWithoutKeys(request, resolved, spec);
             } else {
-                routeToMachine(request, command, spec, handler);
+                routeByKeys(isValidInShards() ? request : unresolved, resolved, spec);
             }
         } catch (CommandException e) {
             request.fail(ApplicationErrors.message(e));
         }
     }
 
-    private static void requirePermission(ClientHandler handler, Command command) {
-        refuseIf(handler.refusal(command));
+    /** A shard checks again if the user's rules name groups, or if this node's table of users may be old. */
+    private boolean isValidInShards() {
+        hasReplayedLog = hasReplayedLog || context.resolver().hasReplayedLog();
+        return hasReplayedLog && home.caller().userWithGroupRules() == null;
     }
 
     private static void refuseIf(@Nullable String error) {
@@ -95,16 +102,12 @@ final class ShardRouter {
         return slot;
     }
 
-    private void routeToMachine(RoutedCommand request, Command command, CommandSpec spec, ClientHandler handler) {
-        if (spec.keySpecs().isEmpty()) {
-            routeWithoutKeys(request, command, spec, handler);
-            return;
-        }
-        requirePermission(handler, command);
+    private void routeByKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
+        Command command = resolved.command();
         if (request.options().minIndex() > 0 || request.settings().reads().minIndex() > 0) {
             throw new CommandException("ERR each shard has its own log, so a read can't wait for an index");
         }
-        handler.monitor(command);
+        home.calls().monitor(resolved, 0);
         int slot = CommandSlots.of(spec, command);
         if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && multiShard.split(request, command)) {
             return;
@@ -118,49 +121,46 @@ final class ShardRouter {
         routes.send(routes.routeOf(slot), request);
     }
 
-    private void routeWithoutKeys(RoutedCommand request, Command command, CommandSpec spec, ClientHandler handler) {
+    private void routeWithoutKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
+        Command command = resolved.command();
         boolean isScriptExists = spec.name().equals("script|exists");
         if (spec.name().equals("import|end") && command.count() == 1) {
-            requirePermission(handler, command);
             multiShard.broadcast(request, command);
         } else if (sharding().isShared(command)) {
             changeSharedState(request);
         } else if (command.name().equals("multi")) {
-            requirePermission(handler, command);
             transaction.multi(request);
         } else if (command.name().equals("unwatch")) {
-            requirePermission(handler, command);
             transaction.discard(request);
             routes.home.add(request);
         } else if (isScriptExists || MultiShardCommands.coversAllShards(command)) {
-            requirePermission(handler, command);
             spec.accept(command);
-            handler.monitor(command);
+            home.calls().monitor(resolved, 0);
             if (isScriptExists) {
                 multiShard.scriptExists(request, command);
             } else {
                 multiShard.cover(request, command);
             }
         } else {
-            requirePermission(handler, command);
             sharding().check(command);
             routes.home.add(request);
         }
     }
 
-    private void routeInTransaction(
-            RoutedCommand request, Command command, @Nullable CommandSpec spec, ClientHandler handler) {
+    private void routeInTransaction(RoutedCommand request, ResolvedCommand resolved) {
+        Command command = resolved.command();
+        CommandSpec spec = resolved.lookup().isFound() ? null : resolved.spec();
         switch (command.name()) {
-            case "multi", "watch" -> routes.home.add(request); // The handler refuses them.
+            case "multi", "watch" -> routes.home.add(request); // The channel refuses them.
             case "exec", "discard" -> {
-                boolean isRefused = handler.refusal(command) != null;
+                boolean isRefused = resolved.refusal() != null;
                 if (command.name().equals("exec") && command.count() == 0 && !isRefused) {
                     transaction.exec(request);
                 } else if (!isRefused && (command.name().equals("exec") || command.count() == 0)) {
                     transaction.discard(request);
                     routes.home.add(request);
                 } else {
-                    transaction.queue(request, command, CommandSlots.NONE); // The handler refuses it.
+                    transaction.queue(request, command, CommandSlots.NONE); // The channel refuses it.
                 }
             }
             default -> {
@@ -187,12 +187,7 @@ final class ShardRouter {
         return requireOneSlot(spec, command);
     }
 
-    private void routeBuiltIn(RoutedCommand request, Command command, ClientHandler handler) {
-        CommandSpec spec = handler.context().commands().lookUp(command).spec();
-        if (spec == null || !spec.arity().accepts(command.count()) || !handler.isLoggedIn()) {
-            routes.home.add(request);
-            return;
-        }
+    private void routeBuiltIn(RoutedCommand request, Command command, CommandSpec spec) {
         Runnable action =
                 switch (spec.name()) {
                     case "info" -> () -> info(request, command);
@@ -201,12 +196,11 @@ final class ShardRouter {
                         () -> multiShard.broadcast(request, command);
                     case "raft|session|open" -> () -> multiShard.openSession(request, command);
                     case "raft|session|close" -> () -> multiShard.closeSession(request, command);
-                    case "raft|session|do" -> () -> routeInSession(request, command);
+                    case "raft|session|do" -> () -> routeInSession(request.resolvedAs(null), command);
                     case "raft|index" -> () -> request.fail("ERR each shard has its own log, and so its own index");
                     default -> null;
                 };
         if (action != null) {
-            requirePermission(handler, command);
             action.run();
         } else if (command.name().equals("config") || command.name().equals("acl")) {
             runAlone(request, reply -> {
@@ -296,7 +290,7 @@ final class ShardRouter {
      * client that listens to prefixes may send none.
      */
     void track(RoutedCommand request) {
-        TrackingOptions tracking = request.tracking();
+        TrackingOptions tracking = request.settings().tracking();
         List<GroupRoute> tracked = tracking == null || tracking.prefixes().isEmpty()
                 ? List.copyOf(routes.used())
                 : routes.covered().stream().map(routes::route).toList();

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction in a cluster with shards. The shard is not known before the first key, so the default group's handler
+ * A client's transaction in a cluster with shards. The shard is not known before the first key, so the default group's channel
  * checks and acknowledges the queued commands, and {@code EXEC} sends them all to the shard. A transaction of
  * commands such as {@code PUBLISH} and {@code PING} runs in the default group, where the subscribers are.
  */
@@ -66,7 +66,7 @@ final class ShardedTransaction {
         }));
     }
 
-    /** Forgets the queued commands and the watched keys. The default group's handler is told separately. */
+    /** Forgets the queued commands and the watched keys. The default group's channel is told separately. */
     void discard(RoutedCommand request) {
         if (watched != null) {
             routes.sendUnseen(watched, request, UNWATCH);
@@ -91,7 +91,7 @@ final class ShardedTransaction {
         QueuedCommands transaction = Objects.requireNonNull(queued);
         transaction.slot = CommandSlots.join(transaction.slot, slot);
         transaction.needsShard |=
-                routes.context.home().context().commands().lookUp(command).spec() == null;
+                Objects.requireNonNull(request.resolved()).lookup().spec() == null;
         ByteBuffer copy = ByteBuffer.allocate(command.encodedLength());
         command.encode(copy);
         routes.home.add(request.answering(reply -> {
@@ -105,7 +105,7 @@ final class ShardedTransaction {
         }));
     }
 
-    /** Waits until the default group's handler has checked all queued commands. */
+    /** Waits until the default group's channel has checked all queued commands. */
     void exec(RoutedCommand request) {
         QueuedCommands transaction = Objects.requireNonNull(queued);
         if (!transaction.needsShard && !transaction.isAborted && watchedSlot == CommandSlots.NONE) {
@@ -113,11 +113,11 @@ final class ShardedTransaction {
             routes.afterEarlierCommands(() -> routes.home.add(request)); // As for a plain PUBLISH.
             return;
         }
-        routes.context.home().monitor(Objects.requireNonNull(request.command()));
+        routes.context.home().calls().monitor(Objects.requireNonNull(request.resolved()), 0);
         routes.gate.close();
         routes.home.add(request.operating(handler -> handler.caller().attach(null), ended -> {
             routes.context.output().consume(ended);
-            routes.gate.open(() -> run(transaction, request.sentAt(routes.context.now())));
+            routes.gate.open(() -> run(transaction, request.resolvedAs(null).sentAt(routes.context.now())));
         }));
     }
 

@@ -3,82 +3,17 @@ package dev.huck.raft.core.server.acl;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
+import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ACL user of one connection, and the checks of that user's permissions. Used only on the connection's thread,
- * unless stated otherwise.
- */
+/** The ACL user of one connection after a login, and the checks of that user's permissions in one group. Thread-safe. */
 public final class ConnectionPrincipal {
     private static final String NOAUTH_ERROR = "NOAUTH Authentication required.";
     private static final String NO_PASSWORD_ERROR =
             "ERR AUTH <password> called without any password configured for the default"
                     + " user. Are you sure your configuration is correct?";
-
-    private final Authenticator authenticator;
-    private final String group;
-    private final String remote;
-    private final Supplier<String> description;
-    private final String host;
-
-    /** The name of the connection's user. May be read on any thread. */
-    private volatile String name = AclUser.DEFAULT;
-    /** Whether the client logged in with the node's startup password. May be read on any thread. */
-    private volatile boolean usedStartupPassword;
-
-    /** The user as of the login or the last call of {@link #hasLostGroup}. May be used on any thread. */
-    private volatile @Nullable AclUser lastCheckedUser;
-
-    private boolean hasLoggedIn;
-    private long delay;
-
-    // The user table from which the cached user and its permissions were taken.
-    private AclUserTable cachedTable;
-    private @Nullable AclUser user;
-    private boolean hasAllPermissions;
-    /** Whether the connection's user is {@code default} and needs no password, as is the case initially. */
-    private boolean needsNoPassword;
-
-    /**
-     * Creates the principal of a new connection, which starts as the user {@code default}.
-     *
-     * @param group the group whose commands are checked
-     * @param remote the client's host:port
-     * @param description supplies the description of the client for {@code ACL LOG}
-     */
-    public ConnectionPrincipal(Authenticator authenticator, String group, String remote, Supplier<String> description) {
-        this.authenticator = authenticator;
-        this.group = group;
-        this.remote = remote;
-        this.description = description;
-        this.host = remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
-        this.cachedTable = authenticator.table();
-        resolveUser();
-        lastCheckedUser = user;
-        latchPasswordlessLogin();
-    }
-
-    /**
-     * A client that needed no password stays authenticated when a password is set later, as in Redis; but not if this
-     * node was still replaying its log and had not seen the password yet.
-     */
-    private void latchPasswordlessLogin() {
-        hasLoggedIn = needsNoPassword && authenticator.isCaughtUp();
-    }
-
-    /** Returns a copy with the same user and permissions, for another thread that acts for this connection. */
-    public ConnectionPrincipal copy() {
-        return copyFor(group);
-    }
-
-    /** Like {@link #copy}, for the commands of the given group. */
-    public ConnectionPrincipal copyFor(String otherGroup) {
-        ConnectionPrincipal copy = new ConnectionPrincipal(authenticator, otherGroup, remote, description);
-        copy.switchUser(name, usedStartupPassword, hasLoggedIn);
-        return copy;
-    }
 
     /**
      * The outcome of a connection's last login.
@@ -89,48 +24,125 @@ public final class ConnectionPrincipal {
      */
     public record Login(String user, boolean usedStartupPassword, boolean hasLoggedIn) {}
 
-    public Login currentLogin() {
-        return new Login(name, usedStartupPassword, hasLoggedIn);
+    /**
+     * The result of an attempt to log in.
+     *
+     * @param principal the connection's user from now on
+     * @param error null on success
+     * @param delayNanos by how much the reply must be delayed
+     */
+    public record LoginResult(ConnectionPrincipal principal, @Nullable String error, long delayNanos) {}
+
+    /** What follows from the login and one table of users. */
+    private record Rights(AclUserTable table, @Nullable AclUser user, boolean isAuthenticated, boolean areUnlimited) {}
+
+    private final Authenticator authenticator;
+    private final String group;
+    private final String remote;
+    private final Supplier<String> description;
+    private final Login login;
+    private volatile Rights cached;
+
+    /** The user as of the login or the last call of {@link #hasLostGroup}. */
+    private volatile @Nullable AclUser lastCheckedUser;
+
+    private ConnectionPrincipal(
+            Authenticator authenticator, String group, String remote, Supplier<String> description, Login login) {
+        this.authenticator = authenticator;
+        this.group = group;
+        this.remote = remote;
+        this.description = description;
+        this.login = login;
+        this.cached = rightsIn(authenticator.table());
+        this.lastCheckedUser = cached.user();
     }
 
-    /** Adopts a login that was checked for the same client, on this or another node. */
-    public void restore(Login login) {
-        switchUser(login.user(), login.usedStartupPassword(), login.hasLoggedIn());
+    /**
+     * Returns the principal of a new connection, which starts as the user {@code default}. A client that needed no password
+     * stays authenticated when a password is set later, as in Redis; but not if this node was still replaying its log and
+     * had not seen the password yet.
+     *
+     * @param group the group whose commands are checked
+     * @param remote the client's host:port
+     * @param description supplies the description of the client for {@code ACL LOG}
+     */
+    public static ConnectionPrincipal ofNewConnection(
+            Authenticator authenticator, String group, String remote, Supplier<String> description) {
+        boolean isIn = needsNoPassword(authenticator.user(AclUser.DEFAULT)) && authenticator.isCaughtUp();
+        return new ConnectionPrincipal(
+                authenticator, group, remote, description, new Login(AclUser.DEFAULT, false, isIn));
     }
 
-    private void resolveUser() {
-        user = authenticator.user(name, cachedTable);
-        hasAllPermissions = usedStartupPassword || (user != null && user.hasAllPermissions());
-        needsNoPassword = name.equals(AclUser.DEFAULT) && user != null && user.isOn() && user.noPassword();
+    private static boolean needsNoPassword(@Nullable AclUser user) {
+        return user != null && user.isOn() && user.noPassword();
     }
 
-    private void update() {
+    /** Returns the principal after a login that was checked for the same client, on this or another node. */
+    public ConnectionPrincipal with(Login other, String inGroup) {
+        return other.equals(login) && inGroup.equals(group)
+                ? this
+                : new ConnectionPrincipal(authenticator, inGroup, remote, description, other);
+    }
+
+    /** Returns the principal of the same connection after a reset. */
+    public ConnectionPrincipal loggedOut() {
+        return ofNewConnection(authenticator, group, remote, description);
+    }
+
+    private Rights rights() {
+        Rights known = cached;
         AclUserTable newest = authenticator.table();
-        if (!newest.isSame(cachedTable)) {
-            cachedTable = newest;
-            resolveUser();
+        if (!newest.isSame(known.table())) {
+            known = rightsIn(newest);
+            cached = known;
         }
+        return known;
     }
 
-    /** Returns the name of the connection's user. Thread-safe. */
+    private Rights rightsIn(AclUserTable table) {
+        AclUser user = authenticator.user(name(), table);
+        boolean isAuthenticated = login.usedStartupPassword()
+                || (login.hasLoggedIn() && user != null)
+                || (name().equals(AclUser.DEFAULT) && needsNoPassword(user));
+        return new Rights(
+                table,
+                user,
+                isAuthenticated,
+                login.usedStartupPassword() || (user != null && user.hasAllPermissions()));
+    }
+
+    public Login login() {
+        return login;
+    }
+
+    public String group() {
+        return group;
+    }
+
+    /** Returns the user's name, with one character for each byte. */
     public String name() {
-        return name;
+        return login.user();
+    }
+
+    /** Returns the user's name as text. */
+    public String displayName() {
+        return new String(Latin1Strings.bytes(name()), StandardCharsets.UTF_8);
     }
 
     /** Whether the client is authenticated and may send commands. */
     public boolean isAuthenticated() {
-        update();
-        return needsNoPassword || usedStartupPassword || (hasLoggedIn && user != null);
+        return rights().isAuthenticated();
     }
 
     /** Whether the client has all permissions, so that its commands need no ACL check. */
     public boolean hasAllPermissions() {
-        update();
-        return hasAllPermissions && (needsNoPassword || usedStartupPassword || hasLoggedIn);
+        Rights rights = rights();
+        return rights.areUnlimited() && rights.isAuthenticated();
     }
 
     /** Whether the connection's user is not restricted by key patterns. */
     public boolean mayUseAllKeys() {
+        AclUser user = rights().user();
         return hasAllPermissions()
                 || (user != null
                         && user.root().allKeys()
@@ -139,6 +151,7 @@ public final class ConnectionPrincipal {
 
     /** Returns the connection's user if group rules restrict that user; otherwise null. */
     public @Nullable AclUser userWithGroupRules() {
+        AclUser user = rights().user();
         return hasAllPermissions() || user == null || !user.hasGroupRules() ? null : user;
     }
 
@@ -147,8 +160,8 @@ public final class ConnectionPrincipal {
      * followed by the rules that apply there, as in a line of {@link AclUserTable#of}.
      */
     public String describeForLog() {
-        update();
-        return user == null || group.equals(Groups.DEFAULT) ? name : name + " " + user.permissionsIn(group);
+        AclUser user = rights().user();
+        return user == null || group.equals(Groups.DEFAULT) ? name() : name() + " " + user.permissionsIn(group);
     }
 
     /**
@@ -156,51 +169,35 @@ public final class ConnectionPrincipal {
      *
      * @param as the user's name; null if only a password was given
      * @param password the password as the client sent it
-     * @param commandName the name of the command that attempts the login, for {@code ACL LOG}
-     * @return null on success; otherwise the error. In both cases the reply must be delayed by {@link #takeDelay}
      */
-    public @Nullable String login(@Nullable String as, byte[] password, String commandName) {
+    public LoginResult logIn(@Nullable String as, byte[] password) {
         String wanted = as == null ? AclUser.DEFAULT : as;
+        String host = remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
         long before = authenticator.delay(host, wanted);
         if (before > LoginThrottle.MAX_DELAY_NANOS) {
-            return "BUSY too many wrong passwords for this user came from your address; try again in a few seconds";
+            return new LoginResult(
+                    this,
+                    "BUSY too many wrong passwords for this user came from your address; try again in a few seconds",
+                    0);
         }
         Authenticator.LoginOutcome outcome = authenticator.check(wanted, password);
         AclUser known = authenticator.user(wanted);
         if (as == null && outcome == Authenticator.LoginOutcome.USER && known != null && known.noPassword()) {
-            return NO_PASSWORD_ERROR;
+            return new LoginResult(this, NO_PASSWORD_ERROR, 0);
         }
         if (outcome == Authenticator.LoginOutcome.WRONG) {
-            authenticator.recordFailedLogin(host, wanted, commandName, remote, description);
+            authenticator.recordFailedLogin(host, wanted, "AUTH", remote, description);
         }
-        delay = Math.max(before, authenticator.delay(host, wanted));
-        if (outcome == Authenticator.LoginOutcome.WRONG) {
-            return Authenticator.WRONG;
-        }
-        switchUser(wanted, outcome == Authenticator.LoginOutcome.OWNER, true);
-        return null;
+        long delay = Math.max(before, authenticator.delay(host, wanted));
+        return outcome == Authenticator.LoginOutcome.WRONG
+                ? new LoginResult(this, Authenticator.WRONG, delay)
+                : new LoginResult(
+                        with(new Login(wanted, outcome == Authenticator.LoginOutcome.OWNER, true), group), null, delay);
     }
 
-    /** Returns and clears the nanoseconds by which the reply to the last login must be delayed. */
-    public long takeDelay() {
-        long taken = delay;
-        delay = 0;
-        return taken;
-    }
-
-    /** Resets the connection's user to {@code default}. */
-    public void logout() {
-        switchUser(AclUser.DEFAULT, false, false);
-        latchPasswordlessLogin();
-    }
-
-    private void switchUser(String userName, boolean asOwner, boolean in) {
-        name = userName;
-        usedStartupPassword = asOwner;
-        hasLoggedIn = in;
-        cachedTable = authenticator.table();
-        resolveUser();
-        lastCheckedUser = user;
+    /** Whether the client may run a command. Unlike {@link #refusal}, this method records no denial. */
+    public boolean mayRun(@Nullable CommandSpec spec, Command command) {
+        return isAuthenticated() && check(spec, command, AclScope.of(spec, command, group)) == null;
     }
 
     /**
@@ -223,41 +220,42 @@ public final class ConnectionPrincipal {
         if (denial == null) {
             return null;
         }
-        authenticator.recordDenial(denial, inTransaction.getAsBoolean(), name, description);
+        authenticator.recordDenial(denial, inTransaction.getAsBoolean(), name(), description);
         return denial.error();
     }
 
     private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {
-        AclUser present = user;
-        return hasAllPermissions || present == null ? null : present.check(spec, command, scope);
+        Rights rights = rights();
+        AclUser present = rights.user();
+        return rights.areUnlimited() || present == null ? null : present.check(spec, command, scope);
     }
 
-    /** Whether the connection's user has been deleted. Thread-safe. */
+    /** Whether the connection's user has been deleted. */
     public boolean isUserDeleted() {
-        return !usedStartupPassword && authenticator.user(name) == null;
+        return !login.usedStartupPassword() && authenticator.user(name()) == null;
     }
 
-    /** Whether the user has lost all permissions in a group since the login or the last call. Thread-safe. */
+    /** Whether the user has lost all permissions in a group since the login or the last call. */
     public boolean hasLostGroup(String selected) {
         AclUser before = lastCheckedUser;
-        AclUser present = authenticator.user(name);
+        AclUser present = authenticator.user(name());
         lastCheckedUser = present;
-        return !usedStartupPassword
+        return !login.usedStartupPassword()
                 && before != null
                 && present != null
                 && before.mayUseGroup(selected)
                 && !present.mayUseGroup(selected);
     }
 
-    /** Whether the client may stay subscribed to a channel or a channel pattern. Thread-safe. */
+    /** Whether the client may stay subscribed to a channel or a channel pattern. */
     public boolean maySubscribe(byte[] channel, boolean isPattern) {
-        AclUser present = authenticator.user(name);
-        return usedStartupPassword || (present != null && present.maySubscribe(group, channel, isPattern));
+        AclUser present = authenticator.user(name());
+        return login.usedStartupPassword() || (present != null && present.maySubscribe(group, channel, isPattern));
     }
 
-    /** Whether the user is currently permitted to read a key. Thread-safe. */
+    /** Whether the user is currently permitted to read a key. */
     public boolean mayReadKey(byte[] key) {
-        AclUser present = authenticator.user(name);
-        return usedStartupPassword || (present != null && present.mayReadKey(group, key));
+        AclUser present = authenticator.user(name());
+        return login.usedStartupPassword() || (present != null && present.mayReadKey(group, key));
     }
 }

@@ -18,7 +18,7 @@ import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.acl.KnownCommandNames;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class AclCommands {
     private static final int MAX_GENPASS_BITS = 4096;
     private static final int DEFAULT_LOG_COUNT = 10;
 
-    private final Function<ClientHandler, CommandCatalog> catalog;
+    private final Function<GroupChannel, CommandCatalog> catalog;
     private final AclFileCommands file;
     private final SecureRandom random = new SecureRandom();
 
@@ -49,7 +49,7 @@ final class AclCommands {
      * @param catalog returns the commands that ACL rules may name
      * @param file the file that {@code ACL SAVE} writes and {@code ACL LOAD} reads
      */
-    AclCommands(Function<ClientHandler, CommandCatalog> catalog, AclFileCommands file) {
+    AclCommands(Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file) {
         this.catalog = catalog;
         this.file = file;
     }
@@ -60,7 +60,7 @@ final class AclCommands {
      */
     @FunctionalInterface
     private interface AclReplyWriter {
-        void write(ClientHandler client, Command command, Reply reply);
+        void write(GroupChannel client, Command command, Reply reply);
     }
 
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
@@ -118,7 +118,7 @@ final class AclCommands {
             names.forEach(name -> reply.bulk(Latin1Strings.bytes(name)));
         });
         table.add(spec("whoami", Arity.arity(1)).help("Returns the user of this connection."), (client, command) -> {
-            String name = client.user();
+            String name = client.caller().user();
             client.answer(reply -> reply.text(name), command);
         });
     }
@@ -155,20 +155,20 @@ final class AclCommands {
      * Returns the command names that ACL rules may use. If the state machine declares no commands, any name is
      * accepted.
      */
-    private KnownCommandNames knownCommandNames(ClientHandler client) {
+    private KnownCommandNames knownCommandNames(GroupChannel client) {
         boolean isOpen = client.context().machine().commands().specs().isEmpty();
         return KnownCommandNames.of(catalog.apply(client).all(), isOpen);
     }
 
     // ---- subcommands that change users through the log
 
-    static void requireAllMembersSupportAcl(ClientHandler client) {
+    static void requireAllMembersSupportAcl(GroupChannel client) {
         if (!client.runner().allSupportBlocking()) {
             throw new CommandException("ERR users need all members to run a newer version of Huck: update them first");
         }
     }
 
-    private void setUser(ClientHandler client, Command command) {
+    private void setUser(GroupChannel client, Command command) {
         requireAllMembersSupportAcl(client);
         String name = word(command, 1);
         if (AclUser.isInvalidName(name)) {
@@ -186,7 +186,7 @@ final class AclCommands {
     }
 
     /** Changes users through the log. A member without groups could not parse a rule about groups. */
-    static CompletionStage<Consumer<Reply>> writeUsers(ClientHandler client, Command write, boolean hasGroupRule) {
+    static CompletionStage<Consumer<Reply>> writeUsers(GroupChannel client, Command write, boolean hasGroupRule) {
         CompletionStage<Void> supported =
                 hasGroupRule ? client.context().group().requireSupport() : CompletableFuture.completedFuture(null);
         return supported.thenCompose(done -> client.runner().write(write)).thenApply(result -> reply -> {
@@ -216,7 +216,7 @@ final class AclCommands {
         }
     }
 
-    private void deleteUsers(ClientHandler client, Command command) {
+    private void deleteUsers(GroupChannel client, Command command) {
         requireAllMembersSupportAcl(client);
         List<String> names = words(command, 1);
         if (names.contains(AclUser.DEFAULT)) {
@@ -227,7 +227,7 @@ final class AclCommands {
 
     // ---- subcommands that this node answers locally
 
-    private void categories(ClientHandler client, Command command, Reply reply) {
+    private void categories(GroupChannel client, Command command, Reply reply) {
         if (command.count() == 1) {
             reply.array(AclCategories.ALL.size());
             AclCategories.ALL.forEach(reply::text);
@@ -247,7 +247,7 @@ final class AclCommands {
         names.forEach(reply::text);
     }
 
-    private void dryRun(ClientHandler client, Command command, Reply reply) {
+    private void dryRun(GroupChannel client, Command command, Reply reply) {
         AclUser user = client.context().authenticator().user(word(command, 1));
         if (user == null) {
             throw new CommandException("ERR User '" + command.string(1) + "' not found");
@@ -268,7 +268,7 @@ final class AclCommands {
         }
     }
 
-    private static void log(ClientHandler client, Command command, Reply reply) {
+    private static void log(GroupChannel client, Command command, Reply reply) {
         Authenticator door = client.context().authenticator();
         if (command.count() == 2 && command.is(1, "reset")) {
             door.log().clear();
@@ -279,7 +279,7 @@ final class AclCommands {
         }
     }
 
-    private void generatePassword(ClientHandler client, Command command, Reply reply) {
+    private void generatePassword(GroupChannel client, Command command, Reply reply) {
         long bits = command.count() == 1 ? DEFAULT_GENPASS_BITS : command.integer(1);
         if (bits <= 0 || bits > MAX_GENPASS_BITS) {
             throw new CommandException("ERR ACL GENPASS argument must be the number of bits for the output password, a"

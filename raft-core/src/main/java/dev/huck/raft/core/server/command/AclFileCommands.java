@@ -13,7 +13,7 @@ import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.KnownCommandNames;
 import dev.huck.raft.core.server.acl.Latin1Strings;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +65,7 @@ final class AclFileCommands {
         return answer;
     }
 
-    void save(ClientHandler client, Command command) {
+    void save(GroupChannel client, Command command) {
         client.answerLater(
                 () -> {
                     AclUserTable all =
@@ -89,7 +89,7 @@ final class AclFileCommands {
         disk.forceFolder("");
     }
 
-    void load(ClientHandler client, Command command, KnownCommandNames known) {
+    void load(GroupChannel client, Command command, KnownCommandNames known) {
         AclCommands.requireAllMembersSupportAcl(client);
         client.answerLater(
                 () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))

@@ -2,14 +2,14 @@ package dev.huck.raft.core.server.command;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.function.BiConsumer;
 
 /** Handles a built-in command on the connection's thread. */
 @FunctionalInterface
 interface BuiltInCommandHandler {
     /** Queues the command's operation, which is answered after the earlier commands of the connection. */
-    void submit(ClientHandler client, Command command);
+    void submit(GroupChannel client, Command command);
 
     /** Returns a handler for a command whose reply any thread can write without waiting. */
     static BuiltInCommandHandler answer(BiConsumer<Command, Reply> handler) {

@@ -24,8 +24,8 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.connection.BuiltInCommandTable;
-import dev.huck.raft.core.server.connection.ClientHandler;
 import dev.huck.raft.core.server.connection.CommandLookup;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.lang.module.ModuleDescriptor;
 import java.util.Collection;
@@ -170,7 +170,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     }
 
     @Override
-    public boolean submit(ClientHandler client, Command command) {
+    public boolean submit(GroupChannel client, Command command) {
         try {
             if (isStandalone && !client.isOnClusterPort()) {
                 RedisClusterCommands.refuseAsStandalone(command);
@@ -365,7 +365,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         return named < 0 ? message : message.substring(0, named) + message.substring(named + name.length());
     }
 
-    private CommandCatalog catalog(ClientHandler client) {
+    private CommandCatalog catalog(GroupChannel client) {
         CommandCatalog all = new CommandCatalog();
         all.add(client.context().machine().commands().specs());
         all.add(transportCommands);
@@ -379,7 +379,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         return spec.name().split("\\|", 2)[0];
     }
 
-    private static void ping(ClientHandler client, Command command) {
+    private static void ping(GroupChannel client, Command command) {
         boolean mayListen = client.mayBeSubscribedInResp2();
         client.answer(
                 reply -> {

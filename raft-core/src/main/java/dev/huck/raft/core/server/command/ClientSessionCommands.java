@@ -6,7 +6,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 
 /** {@code RAFT SESSION}: lets any client retry a command while the command takes effect only once. */
 final class ClientSessionCommands {
@@ -16,7 +16,7 @@ final class ClientSessionCommands {
         table.container("raft|session", "Makes commands that a client repeats take effect only once.");
         table.add(
                 CommandSpec.of("raft|session|open", Arity.arity(2)).help("Opens a session; returns its id."),
-                ClientHandler::write);
+                GroupChannel::write);
         table.add(
                 CommandSpec.of("raft|session|do", Arity.atLeast(6))
                         .check(SessionTag::parse)
@@ -29,12 +29,12 @@ final class ClientSessionCommands {
                                 "first-unanswered",
                                 "command",
                                 "[argument ...]"),
-                ClientHandler::submitInSession);
+                GroupChannel::submitInSession);
         table.add(
                 CommandSpec.of("raft|session|close", Arity.arity(3))
                         .check(command -> command.integer(2))
                         .help("Closes a session; returns 1 if it existed.", "id"),
-                ClientHandler::write);
+                GroupChannel::write);
         table.add(
                 CommandSpec.of("raft|session|skip", Arity.arity(6))
                         .check(command -> {
@@ -55,7 +55,7 @@ final class ClientSessionCommands {
                 ClientSessionCommands::writeInShard);
     }
 
-    private static void writeInShard(ClientHandler client, Command command) {
+    private static void writeInShard(GroupChannel client, Command command) {
         if (!client.context().group().isShard()) {
             throw new CommandException("ERR only a shard accepts this command");
         }

@@ -12,7 +12,7 @@ import dev.huck.raft.core.server.acl.VariableKeyAccess;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.catalog.CommandDocsReply;
 import dev.huck.raft.core.server.catalog.CommandInfoReply;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * show hints.
  */
 final class CommandIntrospectionCommands {
-    private final Function<ClientHandler, CommandCatalog> catalog;
+    private final Function<GroupChannel, CommandCatalog> catalog;
 
     /**
      * @param catalog returns the commands to describe
      */
-    CommandIntrospectionCommands(Function<ClientHandler, CommandCatalog> catalog) {
+    CommandIntrospectionCommands(Function<GroupChannel, CommandCatalog> catalog) {
         this.catalog = catalog;
     }
 

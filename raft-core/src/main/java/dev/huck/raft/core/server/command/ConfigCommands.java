@@ -17,7 +17,7 @@ import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.SlowLog;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -121,7 +121,7 @@ final class ConfigCommands {
         return CommandSpec.of("config|" + name, arity, "admin", "noscript", "loading", "stale");
     }
 
-    private void get(ClientHandler client, Command command) {
+    private void get(GroupChannel client, Command command) {
         Consumer<Reply> respond = reply -> get(client.context().machine(), command, reply);
         if (client.runner().isLoadingSnapshot()) {
             client.answerOnMachineThread(respond, command); // Until then, the state machine may be an empty one.
@@ -146,7 +146,7 @@ final class ConfigCommands {
         all.forEach((name, value) -> RedisClusterCommands.field(name, value, reply));
     }
 
-    private void set(ClientHandler client, Command command) {
+    private void set(GroupChannel client, Command command) {
         if (command.count() % 2 == 0) {
             throw new CommandException("ERR wrong number of arguments for 'config|set' command");
         }

@@ -8,7 +8,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -78,14 +78,14 @@ final class FinnClusterCommands {
                 client.answerLater(() -> begin.apply(command).thenApply(done -> Reply::ok), command);
     }
 
-    private static CompletionStage<?> remove(ClientHandler client, String member) {
+    private static CompletionStage<?> remove(GroupChannel client, String member) {
         return member.isEmpty()
                 ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
                 : client.context()
                         .changeMembers(MembershipChange.builder().remove(member).build());
     }
 
-    private void addPeer(ClientHandler client, Command command) {
+    private void addPeer(GroupChannel client, Command command) {
         boolean learner = command.count() == 2;
         if (learner && !command.string(1).equalsIgnoreCase("learner")) {
             client.error("ERR syntax error: RAFTADDPEER address [LEARNER]");

@@ -9,7 +9,7 @@ import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.GroupResolver;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +83,7 @@ final class GroupCommands {
         return spec(subcommand, arity).flags("admin");
     }
 
-    private static Groups groupsOf(ClientHandler client) {
+    private static Groups groupsOf(GroupChannel client) {
         return client.context().group().groups();
     }
 
@@ -96,19 +96,20 @@ final class GroupCommands {
 
     private static BuiltInCommandHandler query(BiConsumer<VisibleGroups, Reply> respond) {
         return (client, command) -> {
-            VisibleGroups view = new VisibleGroups(groupsOf(client), client.userWithGroupRules());
+            VisibleGroups view =
+                    new VisibleGroups(groupsOf(client), client.caller().userWithGroupRules());
             client.answerLater(
                     () -> resolver(client).latest().thenApply(directory -> reply -> respond.accept(view, reply)),
                     command);
         };
     }
 
-    private static GroupResolver resolver(ClientHandler client) {
+    private static GroupResolver resolver(GroupChannel client) {
         return new GroupResolver(client.context(), client.runner());
     }
 
     /** Only checks the group. The connection's session selects the group when it sees the reply. */
-    private static void use(ClientHandler client, Command command) {
+    private static void use(GroupChannel client, Command command) {
         String name = command.string(2);
         if (name.equals(Groups.DEFAULT) || name.equals(client.context().group().name())) {
             client.answer(Reply::ok, command);
@@ -117,7 +118,7 @@ final class GroupCommands {
         }
     }
 
-    private static void create(ClientHandler client, Command command) {
+    private static void create(GroupChannel client, Command command) {
         String kind = Groups.DEFAULT;
         long replicas = 0;
         List<String> nodes = List.of();
@@ -149,7 +150,7 @@ final class GroupCommands {
                 nodes);
     }
 
-    private static void create(ClientHandler client, Command command, String kind, int replicas, List<String> nodes) {
+    private static void create(GroupChannel client, Command command, String kind, int replicas, List<String> nodes) {
         String name = command.string(2);
         okWhenDone((groups, same) ->
                         nodes.isEmpty() ? groups.create(name, kind, replicas) : groups.create(name, kind, nodes))

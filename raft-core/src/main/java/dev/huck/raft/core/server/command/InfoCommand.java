@@ -18,7 +18,7 @@ import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -90,7 +90,7 @@ final class InfoCommand {
     }
 
     /** Answers on the state machine thread, or on the connection's thread while a snapshot is being loaded. */
-    void answer(ClientHandler client, Command command) {
+    void answer(GroupChannel client, Command command) {
         Progress loading = snapshotStore.loading();
         NodeStatus starting = client.runner().startupStatus();
         if ((loading == null && starting == null) || client.isBusy()) {
@@ -134,7 +134,7 @@ final class InfoCommand {
      * @param starting the status of a starting node, whose cluster can't be asked yet; otherwise null
      */
     private Map<String, Map<String, String>> sectionsWhileLoading(
-            ClientHandler client, @Nullable Progress loading, @Nullable NodeStatus starting) {
+            GroupChannel client, @Nullable Progress loading, @Nullable NodeStatus starting) {
         NodeStatus status = starting == null ? cluster.status() : starting;
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         sections.put("Server", lines(line -> server(status, client, line)));
@@ -179,7 +179,7 @@ final class InfoCommand {
     }
 
     /** Called only on the state machine thread. */
-    private Map<String, Map<String, String>> sections(ClientHandler client, boolean wantsCommands) {
+    private Map<String, Map<String, String>> sections(GroupChannel client, boolean wantsCommands) {
         NodeStatus status = cluster.status();
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         sections.put("Server", lines(line -> server(status, client, line)));
@@ -222,7 +222,7 @@ final class InfoCommand {
         return sections;
     }
 
-    private void groups(ClientHandler client, BiConsumer<String, Object> line) {
+    private void groups(GroupChannel client, BiConsumer<String, Object> line) {
         ReplicaIdentity replica = env.replica();
         if (replica == null) {
             client.context().group().info().forEach(line);
@@ -239,7 +239,7 @@ final class InfoCommand {
         return lines;
     }
 
-    private void server(NodeStatus status, ClientHandler client, BiConsumer<String, Object> line) {
+    private void server(NodeStatus status, GroupChannel client, BiConsumer<String, Object> line) {
         long uptime = (env.nanoTime() - started) / 1_000_000_000L;
         line.accept("redis_version", client.redisVersion());
         line.accept("redis_mode", options.redirect() == Redirect.MOVED ? "cluster" : "standalone");
@@ -274,7 +274,7 @@ final class InfoCommand {
         return HostPort.parse(address).map(HostPort::host).orElse("");
     }
 
-    private void clients(ClientHandler client, BiConsumer<String, Object> line) {
+    private void clients(GroupChannel client, BiConsumer<String, Object> line) {
         line.accept("connected_clients", counters.connected.get());
         line.accept("maxclients", maxClients.get());
         line.accept("blocked_clients", client.context().connections().blockedCount());

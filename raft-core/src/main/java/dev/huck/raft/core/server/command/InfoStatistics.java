@@ -5,7 +5,7 @@ import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessUsage;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import java.util.List;
@@ -19,7 +19,7 @@ final class InfoStatistics {
 
     private InfoStatistics() {}
 
-    static void clients(ClientHandler client, BiConsumer<String, Object> line) {
+    static void clients(GroupChannel client, BiConsumer<String, Object> line) {
         List<SessionDetails> all = client.context().connections().details();
         line.accept(
                 "pubsub_clients",
@@ -43,7 +43,7 @@ final class InfoStatistics {
 
     /** Describes the Raft log as the append-only file, and a snapshot both as a dump and as a rewrite of that file. */
     static void persistence(
-            ClientHandler client, boolean isSaving, long lastSaveSeconds, BiConsumer<String, Object> line) {
+            GroupChannel client, boolean isSaving, long lastSaveSeconds, BiConsumer<String, Object> line) {
         StateMachineRunner runner = client.runner();
         int inProgress = isSaving || runner.isWritingSnapshot() ? 1 : 0;
         String status = runner.snapshotFailure() == null ? "ok" : "err";
@@ -56,7 +56,7 @@ final class InfoStatistics {
         line.accept("aof_last_bgrewrite_status", status);
     }
 
-    static void stats(ClientHandler client, long nowNanos, BiConsumer<String, Object> line) {
+    static void stats(GroupChannel client, long nowNanos, BiConsumer<String, Object> line) {
         ClientCounters counters = client.context().counters();
         long calls = counters.calls.calls();
         line.accept("total_connections_received", counters.connections.sum());

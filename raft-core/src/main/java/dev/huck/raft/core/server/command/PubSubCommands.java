@@ -6,7 +6,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
@@ -102,7 +102,7 @@ final class PubSubCommands {
         return names;
     }
 
-    private static void publish(ClientHandler client, Command command, boolean sharded) {
+    private static void publish(GroupChannel client, Command command, boolean sharded) {
         if (!client.runner().allSupportBlocking()) {
             throw new CommandException(
                     "ERR messages need all members to run a newer version of Huck: update them first");

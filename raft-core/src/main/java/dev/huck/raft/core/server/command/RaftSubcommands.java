@@ -11,7 +11,7 @@ import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.Locale;
 
 /**
@@ -50,7 +50,7 @@ final class RaftSubcommands {
         return CommandSpec.of("raft|" + subcommand, arity);
     }
 
-    private void transfer(ClientHandler client, Command command) {
+    private void transfer(GroupChannel client, Command command) {
         String transferee = command.count() == 2 ? command.string(1) : "";
         if (command.count() == 2 && transferee.isEmpty()) {
             throw new CommandException(ClusterAdmin.UNKNOWN_PEER);
@@ -58,7 +58,7 @@ final class RaftSubcommands {
         client.answerLater(() -> cluster.transferLeadership(transferee).thenApply(done -> Reply::ok), command);
     }
 
-    private void change(ClientHandler client, Command command) {
+    private void change(GroupChannel client, Command command) {
         MembershipChange change = MembershipStepSyntax.parse(command);
         client.answerLater(() -> client.context().changeMembers(change).thenApply(done -> Reply::ok), command);
     }

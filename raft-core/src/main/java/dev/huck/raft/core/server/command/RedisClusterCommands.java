@@ -10,7 +10,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -290,7 +290,7 @@ final class RedisClusterCommands {
      * Counts the keys in a hash slot. The node knows no keys itself, so it scans all keys of the state machine in
      * batches.
      */
-    private void countKeysInSlot(ClientHandler asking, Command command) {
+    private void countKeysInSlot(GroupChannel asking, Command command) {
         long slot = command.integer(1);
         if (slot < 0 || slot >= HashSlot.COUNT) {
             throw new CommandException("ERR Invalid slot");

@@ -8,7 +8,7 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -80,7 +80,7 @@ final class ServerLifecycleCommands {
      * Stops the node. Redis's arguments are accepted but have no effect, because every acknowledged write is already
      * stored.
      */
-    private void shutDown(ClientHandler client, Command command) {
+    private void shutDown(GroupChannel client, Command command) {
         for (int i = 0; i < command.count(); i++) {
             if (command.is(i, "abort")) {
                 throw new CommandException("ERR No shutdown in progress.");
@@ -113,7 +113,7 @@ final class ServerLifecycleCommands {
      * Implements the barrier by closing a session that does not exist: a write that changes nothing, and that every
      * released version supports.
      */
-    private void barrier(ClientHandler asking, Command command) {
+    private void barrier(GroupChannel asking, Command command) {
         asking.answerLater(
                 () -> {
                     Client client = clients.get();

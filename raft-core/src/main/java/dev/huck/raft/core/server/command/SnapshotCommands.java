@@ -13,7 +13,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -188,7 +188,7 @@ final class SnapshotCommands {
         throw new CommandException("ERR no snapshot has the id '" + id + "': see RAFT SNAPSHOT LIST");
     }
 
-    private void read(ClientHandler client, Command command) {
+    private void read(GroupChannel client, Command command) {
         SnapshotInfo info = find(command.string(2));
         if (command.count() != 3 && (command.count() != 6 || !command.is(3, "range"))) {
             throw new CommandException("ERR syntax error: RAFT SNAPSHOT READ id [RANGE start end]");

@@ -11,7 +11,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -74,7 +74,7 @@ final class UhahaClusterCommands {
                 });
     }
 
-    private void add(ClientHandler client, Command command) {
+    private void add(GroupChannel client, Command command) {
         requireNonEmpty(command, 2); // The id argument is ignored, because a joining node keeps its own id.
         String named = requireNonEmpty(command, 3);
         String address = named.startsWith(":")

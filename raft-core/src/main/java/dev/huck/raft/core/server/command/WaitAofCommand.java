@@ -11,7 +11,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ final class WaitAofCommand {
                 this::submit);
     }
 
-    private void submit(ClientHandler client, Command command) {
+    private void submit(GroupChannel client, Command command) {
         long local = command.integer(0);
         if (local < 0 || local > 1) {
             throw new CommandException("ERR value is out of range, value must between 0 and 1");
@@ -66,7 +66,7 @@ final class WaitAofCommand {
 
     /** One waiting command. State machine thread only. */
     private final class SyncPoll {
-        private final ClientHandler client;
+        private final GroupChannel client;
         private final long wantedLocal;
         private final long wantedReplicas;
         private final long timeoutNanos;
@@ -79,12 +79,12 @@ final class WaitAofCommand {
         /** The store ids of the members whose report is outstanding. */
         private final Set<Long> asked = new HashSet<>();
 
-        SyncPoll(ClientHandler client, long wantedLocal, long wantedReplicas, long timeoutNanos) {
+        SyncPoll(GroupChannel client, long wantedLocal, long wantedReplicas, long timeoutNanos) {
             this.client = client;
             this.wantedLocal = wantedLocal;
             this.wantedReplicas = wantedReplicas;
             this.timeoutNanos = timeoutNanos;
-            this.index = client.highestIndexWritten();
+            this.index = client.replies().highestIndexShown;
         }
 
         CompletionStage<Consumer<Reply>> start() {
@@ -101,7 +101,9 @@ final class WaitAofCommand {
                 }
             }
             client.runner().schedule(POLL_INTERVAL_NANOS, () -> {
-                if (isSatisfied() || environment.nanoTime() - since >= timeoutNanos || client.isDisconnected()) {
+                if (isSatisfied()
+                        || environment.nanoTime() - since >= timeoutNanos
+                        || client.replies().isClosed()) {
                     finish();
                 } else if (!answer.isDone()) {
                     askMembers();

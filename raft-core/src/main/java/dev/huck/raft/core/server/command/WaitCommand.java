@@ -10,7 +10,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ final class WaitCommand {
                 this::submit);
     }
 
-    private void submit(ClientHandler client, Command command) {
+    private void submit(GroupChannel client, Command command) {
         long wanted = command.integer(0);
         long timeoutNanos = timeoutNanos(command, 1);
         client.answerLater(
@@ -67,13 +67,15 @@ final class WaitCommand {
     }
 
     private void poll(
-            ClientHandler client,
+            GroupChannel client,
             long wanted,
             long since,
             long timeoutNanos,
             CompletableFuture<Consumer<Reply>> answer) {
-        long replicas = countReplicas(topology.view(), client.highestIndexWritten());
-        if (replicas >= wanted || environment.nanoTime() - since >= timeoutNanos || client.isDisconnected()) {
+        long replicas = countReplicas(topology.view(), client.replies().highestIndexShown);
+        if (replicas >= wanted
+                || environment.nanoTime() - since >= timeoutNanos
+                || client.replies().isClosed()) {
             answer.complete(reply -> reply.integer(replicas));
         } else {
             client.runner().schedule(POLL_INTERVAL_NANOS, () -> poll(client, wanted, since, timeoutNanos, answer));

@@ -18,7 +18,7 @@ public interface BuiltInCommandTable {
      *
      * @return false if the command has no handler, so that the state machine should get it
      */
-    boolean submit(ClientHandler client, Command command);
+    boolean submit(GroupChannel client, Command command);
 
     /**
      * Whether a built-in command is allowed on a connection that exceeds the client limit.

@@ -3,7 +3,6 @@ package dev.huck.raft.core.server.connection;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
@@ -13,8 +12,8 @@ import dev.huck.raft.core.server.pubsub.PubSubService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the counter of each command of a client, and shows the command to {@code MONITOR}. Connection's thread only. */
-final class ClientCallObserver {
+/** Finds the counter of each command of a client, and shows the command to {@code MONITOR}. */
+public final class ClientCallObserver {
     /** Stands for all commands of a state machine that declares none. Names that clients send are never counted. */
     private static final CommandSpec UNDECLARED = CommandSpec.of("other", Arity.atLeast(0));
 
@@ -23,6 +22,7 @@ final class ClientCallObserver {
     private final PubSubService pubSub;
     private final LongSupplier wallClock;
     private final ClientConnection connection;
+
     /** The result of the last lookup, because commands often come in runs of the same name. */
     private @Nullable CommandSpec lastSpec;
 
@@ -41,29 +41,53 @@ final class ClientCallObserver {
         this.connection = connection;
     }
 
-    /** Returns the counter of a command; null for an unknown or internal command. */
+    /** Returns the counter of a command; null for an unknown or internal command. For the channel's thread only. */
     @Nullable
     @SuppressWarnings("ReferenceEquality") // comparing the contents would cost more than the lookup that it saves
-    CommandCallCounter counterOf(Command command, CommandLookup lookup) {
-        CommandSpec spec = lookup.isFound() ? lookup.spec() : machineSpec(command);
+    CommandCallCounter counterOf(ResolvedCommand resolved) {
+        CommandSpec spec = countedSpec(resolved.lookup(), resolved.spec());
         if (spec != lastSpec) {
             lastSpec = spec;
-            lastCounter = spec == null || spec.flags().contains("internal") ? null : counters.calls.of(spec);
+            lastCounter = counterOf(spec);
         }
         return lastCounter;
     }
 
-    private @Nullable CommandSpec machineSpec(Command command) {
-        CommandTable table = current.machine().commands();
-        CommandSpec spec = table.spec(command);
-        return spec == null && table.specs().isEmpty() ? UNDECLARED : spec;
+    /** Returns the counter of a state machine's command in a client session. */
+    @Nullable
+    CommandCallCounter counterOfCarried(Command command) {
+        return counterOf(countedSpec(
+                CommandLookup.NOT_FOUND, current.machine().commands().spec(command)));
+    }
+
+    private @Nullable CommandSpec countedSpec(CommandLookup lookup, @Nullable CommandSpec spec) {
+        return spec == null
+                        && !lookup.isFound()
+                        && current.machine().commands().specs().isEmpty()
+                ? UNDECLARED
+                : spec;
+    }
+
+    private @Nullable CommandCallCounter counterOf(@Nullable CommandSpec spec) {
+        return spec == null || spec.flags().contains("internal") ? null : counters.calls.of(spec);
+    }
+
+    /** Counts and shows a command that the transport has answered. */
+    void handledByTransport(ResolvedCommand resolved, long nanos, @Nullable String error, int database) {
+        CommandCallCounter counter = counterOf(countedSpec(resolved.lookup(), resolved.spec()));
+        if (counter != null) {
+            counter.countOnConnectionThread(nanos, error);
+            monitor(resolved, database);
+        }
     }
 
     /** Shows a command to {@code MONITOR} clients, unless it is unknown, or an admin command, which may have secrets. */
-    void monitor(Command command, CommandLookup lookup, int database) {
-        if (pubSub.isMonitored() && !lookup.hasFlag("admin") && counterOf(command, lookup) != null) {
-            pubSub.sendToMonitors(
-                    MonitorLineFormatter.of(command, database, connection.remote(), wallClock.getAsLong()));
+    public void monitor(ResolvedCommand resolved, int database) {
+        if (pubSub.isMonitored()
+                && !resolved.lookup().hasFlag("admin")
+                && counterOf(countedSpec(resolved.lookup(), resolved.spec())) != null) {
+            long now = wallClock.getAsLong();
+            pubSub.sendToMonitors(MonitorLineFormatter.of(resolved.command(), database, connection.remote(), now));
         }
     }
 }

@@ -76,6 +76,14 @@ final class ClientCommandBatch {
         return true;
     }
 
+    /** Adds an operation whose memory the client's router has reserved. Returns true. */
+    boolean addReserved(QueuedClientCommand operation, Command command) {
+        operation.cost = QueuedClientCommand.OVERHEAD + (long) command.encodedLength();
+        operation.isReserved = true;
+        append(operation);
+        return true;
+    }
+
     private void append(QueuedClientCommand operation) {
         if (last == null) {
             first = operation;

@@ -14,7 +14,7 @@ public record CommandLookup(boolean isBuiltIn, @Nullable CommandSpec spec) {
     public static final CommandLookup NOT_FOUND = new CommandLookup(false, null);
 
     /** Whether the command belongs to the node or its transport, not to the state machine. */
-    boolean isFound() {
+    public boolean isFound() {
         return isBuiltIn || spec != null;
     }
 

@@ -54,6 +54,7 @@ final class CommandPipeline {
     private boolean batchHoldsBack;
 
     private boolean dropped;
+    private boolean isReserved;
     /** Counts the command that is being submitted; null once an operation or a reply has taken the counter. */
     private @Nullable CommandCallCounter callCounter;
 
@@ -83,6 +84,11 @@ final class CommandPipeline {
     /** Sets the counter for the next operation or reply; null if it does not count as a call. */
     void countAs(@Nullable CommandCallCounter counter) {
         callCounter = counter;
+    }
+
+    /** Sets whether the memory of the following commands is reserved already. */
+    void setReserved(boolean value) {
+        isReserved = value;
     }
 
     /** Adds a local operation, such as a preparation, that later commands wait for. Returns whether it was added. */
@@ -140,7 +146,7 @@ final class CommandPipeline {
 
     /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
     boolean enqueue(QueuedClientCommand operation, Command command) {
-        if (batch.add(operation, command)) {
+        if (isReserved ? batch.addReserved(operation, command) : batch.add(operation, command)) {
             operation.callCounter = callCounter;
             callCounter = null;
             return true;

@@ -83,16 +83,14 @@ public final class CommandPreparer {
         private final SharedConnectionContext context;
         private final StateMachineRunner runner;
         private final ReplyQueue outer;
-        private final String name;
-        private final int protocol;
-        private final int database;
+        private final ConnectionSettings settings;
         private final @Nullable ConnectionPrincipal principal;
         private final Callable<Command> work;
         private final ReadOptions wanted;
         private final ReplyCodec bytes = new ReplyCodec();
         private final CompletableFuture<Consumer<Reply>> reply = new CompletableFuture<>();
         /** The handler of the prepared command. Set on the worker thread. */
-        private @Nullable ClientHandler commands;
+        private @Nullable GroupChannel commands;
 
         private boolean hasClientLeft;
 
@@ -106,10 +104,8 @@ public final class CommandPreparer {
             this.context = context;
             this.runner = runner;
             this.outer = outer;
-            this.name = caller.name();
-            this.protocol = caller.protocol();
-            this.database = caller.selectedDatabase();
-            this.principal = caller.principalCopy();
+            this.settings = caller.settings().withReads(ReadOptions.DEFAULT).withNoTouch(false);
+            this.principal = caller.principal();
             this.work = work;
             this.wanted = wanted;
         }
@@ -151,10 +147,11 @@ public final class CommandPreparer {
                 return;
             }
             if (!hasClientLeft) {
-                ClientHandler inner = new ClientHandler(this, context, runner, 0, false, principal);
+                GroupChannel inner =
+                        new GroupChannel(this, context, runner, ClientKind.INTERNAL, 0, principal).using(settings);
                 inner.replies().fence(outer.fencingTerm());
                 commands = inner;
-                inner.submitPrepared(command, reading, database, outer.preparationDepth);
+                inner.submitPrepared(command, reading, outer.preparationDepth);
                 inner.flush();
             }
         }
@@ -177,12 +174,12 @@ public final class CommandPreparer {
 
         @Override
         public String name() {
-            return name;
+            return settings.name();
         }
 
         @Override
         public int protocol() {
-            return protocol;
+            return settings.protocol();
         }
 
         @Override

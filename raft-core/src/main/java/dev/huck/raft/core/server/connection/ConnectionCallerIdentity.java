@@ -1,49 +1,39 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
-import dev.huck.raft.core.engine.reply.ApplicationErrors;
-import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
-import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
-import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import dev.huck.raft.core.server.queue.ReplyQueue;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine's view of the client on a connection, and the check of that client's ACL permissions. Connection's
- * thread only.
+ * The state machine's view of a client, as of the command that is being routed. Connection's thread only, unless stated
+ * otherwise.
  */
-final class ConnectionCallerIdentity implements Caller {
+public final class ConnectionCallerIdentity implements Caller {
     private final ClientConnection connection;
     private final ReplyQueue replies;
     private final StateMachineRunner runner;
     private final SharedConnectionContext context;
-    private final BuiltInCommandTable commands;
     private final String group;
-    private final @Nullable ConnectionPrincipal principal;
     private final ClientMemoryBudget budget;
     private volatile @Nullable Object attachment;
     /** The bytes that the attachment is charged to the memory budget. */
     private volatile long attachmentBytes;
 
-    private volatile boolean isNoTouch;
-
-    /** The selected database, which any thread may read. */
-    private volatile int database;
+    private volatile ConnectionSettings settings;
+    /** The user of the settings' login, with the permissions in this group. */
+    private volatile @Nullable ConnectionPrincipal principal;
 
     private boolean wasInspected;
 
@@ -64,41 +54,63 @@ final class ConnectionCallerIdentity implements Caller {
         this.replies = replies;
         this.runner = runner;
         this.context = context;
-        this.commands = context.commands();
         this.budget = context.budget();
         this.group = group;
         this.principal = principal;
+        this.settings = ConnectionSettings.INITIAL.withLogin(principal == null ? null : principal.login());
     }
 
+    void use(ConnectionSettings current) {
+        if (!current.isSame(settings)) {
+            settings = current;
+            ConnectionPrincipal user = principal;
+            ConnectionPrincipal.Login login = current.login();
+            if (user != null && login != null) {
+                principal = user.with(login, group);
+            }
+        }
+    }
+
+    /** Thread-safe. */
+    ConnectionSettings settings() {
+        return settings;
+    }
+
+    /** Thread-safe. */
     @Nullable
     ConnectionPrincipal principal() {
         return principal;
     }
 
-    /** Returns a copy of the login state, for another thread that acts for this connection. */
-    @Nullable
-    ConnectionPrincipal principalCopy() {
-        return principal == null ? null : principal.copy();
+    /** Returns the view that the state machine of another group has of the client. */
+    public Caller in(String otherGroup) {
+        ConnectionCallerIdentity view =
+                new ConnectionCallerIdentity(connection, replies, runner, context, otherGroup, principal);
+        view.use(settings);
+        return view;
     }
 
-    boolean isLoggedIn() {
-        return principal == null || principal.isAuthenticated();
+    /** Returns a supplier of in-process clients that act as the client's current user. */
+    public Supplier<Client> clientsOfCurrentUser() {
+        ConnectionPrincipal user = principal;
+        String remote = connection.remote();
+        return () -> context.clients().openFor(remote, user);
     }
 
-    String user() {
-        return principal == null
-                ? AclUser.DEFAULT
-                : new String(Latin1Strings.bytes(principal.name()), StandardCharsets.UTF_8);
+    public boolean isLoggedIn() {
+        ConnectionPrincipal user = principal;
+        return user == null || user.isAuthenticated();
     }
 
-    /** Resets the database, the attachment and the login to those of a new connection. */
-    void reset() {
-        select(0);
-        noTouch(false);
-        attach(null);
-        if (principal != null) {
-            principal.logout();
-        }
+    public String user() {
+        ConnectionPrincipal user = principal;
+        return user == null ? AclUser.DEFAULT : user.displayName();
+    }
+
+    /** Returns the client's user if group rules restrict that user; otherwise null. */
+    public @Nullable AclUser userWithGroupRules() {
+        ConnectionPrincipal user = principal;
+        return user == null ? null : user.userWithGroupRules();
     }
 
     /** Starts tracking whether the state machine inspects the caller while it routes the next command. */
@@ -122,29 +134,20 @@ final class ConnectionCallerIdentity implements Caller {
     @Override
     public String name() {
         wasInspected = true;
-        return connection.name();
+        return settings.name();
     }
 
     @Override
     public int protocol() {
         wasInspected = true;
-        return connection.protocol();
+        return settings.protocol();
     }
 
     @Override
     public int database() {
-        int chosen = database;
+        int chosen = settings.database();
         wasInspected |= chosen != 0;
         return chosen;
-    }
-
-    /** Returns the selected database without counting that as an inspection by the state machine. Thread-safe. */
-    int selectedDatabase() {
-        return database;
-    }
-
-    void select(int number) {
-        database = number;
     }
 
     @Override
@@ -172,27 +175,27 @@ final class ConnectionCallerIdentity implements Caller {
     @Override
     public @Nullable String limitedUser() {
         wasInspected = true;
-        return principal == null || principal.hasAllPermissions() ? null : principal.describeForLog();
+        ConnectionPrincipal user = principal;
+        return user == null || user.hasAllPermissions() ? null : user.describeForLog();
     }
 
     @Override
     public boolean mayUseAllKeys() {
         wasInspected = true;
-        return principal == null || principal.mayUseAllKeys();
+        ConnectionPrincipal user = principal;
+        return user == null || user.mayUseAllKeys();
     }
 
     @Override
     public void propose(Command write) {
-        LocalClient client = LocalClient.internal(context, runner);
         // The connection's own command may wait for a leader, and must not overtake this write.
-        client.waitForLeaders();
-        ProposedWriteSender.send(client, write);
+        ProposedWriteSender.send(context.clients().openWaiting(), write);
     }
 
     /** Thread-safe. */
     @Override
     public CompletionStage<Result> info(List<String> sections) {
-        LocalClient client = LocalClient.internal(context, runner);
+        Client client = context.clients().openInternal();
         return client.send(Command.of("info", sections.toArray())).whenComplete((result, failure) -> client.close());
     }
 
@@ -202,70 +205,12 @@ final class ConnectionCallerIdentity implements Caller {
     @Override
     public @Nullable String refusal(Command command) {
         wasInspected = true;
-        return principal == null || principal.hasAllPermissions()
-                ? null
-                : refusal(command, commands.lookUp(command), () -> true);
-    }
-
-    /**
-     * Returns the error reply if the client may not run a command, or null. The checks follow Redis's order: arity,
-     * authentication, then permissions.
-     *
-     * @param isInTransaction tells whether the command is part of a transaction; evaluated only if the command is denied
-     */
-    @Nullable
-    String refusal(Command command, CommandLookup lookup, BooleanSupplier isInTransaction) {
         ConnectionPrincipal user = principal;
-        if (user == null || user.hasAllPermissions()) {
-            return null;
-        }
-        String refusal = refusal(command, lookup, user, isInTransaction);
-        if (refusal != null || !SessionTag.isTagged(command)) {
-            return refusal;
-        }
-        Command carried = SessionTag.carried(command);
-        CommandLookup inner = commands.lookUp(carried);
-        // A session can't carry a built-in command, so the node refuses that command anyway.
-        return inner.isBuiltIn() ? null : refusal(carried, inner, user, isInTransaction);
-    }
-
-    private @Nullable String refusal(
-            Command command, CommandLookup lookup, ConnectionPrincipal user, BooleanSupplier isInTransaction) {
-        CommandSpec spec = lookup.spec();
-        if (spec == null) {
-            if (lookup.isBuiltIn()) {
-                return null; // The node itself rejects an unknown subcommand of a built-in command.
-            }
-            spec = context.machine().commands().spec(command);
-        }
-        if (spec != null && !spec.arity().accepts(command.count())) {
-            return arityError(spec, command);
-        }
-        Command meant = lookup.isFound() ? null : asGroupCommand(command);
-        AclScope scope = meant == null
-                ? AclScope.of(spec, command, group)
-                : AclScope.of(commands.lookUp(meant).spec(), meant, group);
-        return user.refusal(spec, command, scope, isInTransaction);
-    }
-
-    /** Returns the {@code RAFT GROUP} command that a state machine's command stands for; null if there is none. */
-    @Nullable
-    Command asGroupCommand(Command command) {
-        UnaryOperator<Command> translation = commands.groupCommand(command.name());
-        try {
-            return translation == null ? null : translation.apply(command);
-        } catch (RuntimeException invalid) {
-            return null; // Submitting the command reports the error.
-        }
-    }
-
-    private static @Nullable String arityError(CommandSpec spec, Command command) {
-        try {
-            spec.accept(command);
-            return null;
-        } catch (CommandException e) {
-            return ApplicationErrors.message(e);
-        }
+        return user == null || user.hasAllPermissions()
+                ? null
+                : new CommandResolver(context)
+                        .resolve(command, user, () -> true)
+                        .refusal();
     }
 
     @Override
@@ -316,10 +261,6 @@ final class ConnectionCallerIdentity implements Caller {
 
     /** Whether {@code CLIENT NO-TOUCH} is on. Thread-safe. */
     boolean isNoTouch() {
-        return isNoTouch;
-    }
-
-    void noTouch(boolean isOn) {
-        isNoTouch = isOn;
+        return settings.isNoTouch();
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * stated otherwise.
  */
 public final class ConnectionRegistry {
-    private final Map<Client, RegisteredClient> inProcess = new ConcurrentHashMap<>();
+    private final Map<Client, RegisteredSession> inProcess = new ConcurrentHashMap<>();
     /** The clients whose permissions depend on an ACL user. */
     private final Set<RegisteredClient> aclClients = ConcurrentHashMap.newKeySet();
 
@@ -29,7 +29,10 @@ public final class ConnectionRegistry {
 
         /** Disconnects the client if its user was deleted or has lost a subscribed channel. State machine thread only. */
         void recheckPermissions();
+    }
 
+    /** A client with its login, as opposed to one of its channels. */
+    interface RegisteredSession extends RegisteredClient {
         /** Disconnects the client if it has the given user, and returns whether it did. Thread-safe. */
         boolean disconnectIfUserIs(String user);
     }
@@ -43,8 +46,8 @@ public final class ConnectionRegistry {
     }
 
     /** Registers an in-process client until the client or the node is closed. */
-    void registerInProcess(Client client, RegisteredClient handler) {
-        inProcess.put(client, handler);
+    void registerInProcess(Client client, RegisteredSession session) {
+        inProcess.put(client, session);
         if (isClosing) {
             client.close();
         }
@@ -78,7 +81,7 @@ public final class ConnectionRegistry {
     /** Disconnects the in-process clients that act for a user, and returns their number. */
     public int disconnectInProcess(String user) {
         int count = 0;
-        for (RegisteredClient client : inProcess.values()) {
+        for (RegisteredSession client : inProcess.values()) {
             if (client.disconnectIfUserIs(user)) {
                 count++;
             }

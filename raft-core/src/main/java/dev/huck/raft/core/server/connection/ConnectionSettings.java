@@ -1,11 +1,13 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal.Login;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has chosen for its connection, and what therefore applies in every group that the connection uses.
+ * What a client has chosen for its connection, and what therefore applies in every group that the connection uses. The
+ * {@link ClientSession} has the current settings, and each command takes them along.
  *
  * @param login null for a client with all permissions, which can't log in
  * @param name set with {@code CLIENT SETNAME}
@@ -14,24 +16,52 @@ import org.jspecify.annotations.Nullable;
  * @param isNoTouch set with {@code CLIENT NO-TOUCH}
  * @param isCacheable whether the client may cache replies while it has tracking on
  * @param reads set with {@code RAFT READ}
+ * @param tracking set with {@code CLIENT TRACKING}; null while tracking is off. The relay sends it separately
  */
 public record ConnectionSettings(
-        ConnectionPrincipal.@Nullable Login login,
+        @Nullable Login login,
         String name,
         int protocol,
         int database,
         boolean isNoTouch,
         boolean isCacheable,
-        ReadOptions reads) {
+        ReadOptions reads,
+        @Nullable TrackingOptions tracking) {
+    /** The settings of a new client with all permissions. */
+    static final ConnectionSettings INITIAL =
+            new ConnectionSettings(null, "", 2, 0, false, true, ReadOptions.DEFAULT, null);
+
     /** Returns a copy with all permissions, for the commands that a node adds to those of its client. */
     public ConnectionSettings asOwner() {
-        ConnectionPrincipal.Login owner =
-                login == null ? null : new ConnectionPrincipal.Login(login.user(), true, true);
-        return new ConnectionSettings(owner, name, protocol, database, isNoTouch, isCacheable, reads);
+        return login == null ? this : withLogin(new Login(login.user(), true, true));
     }
 
-    public ConnectionSettings withDatabase(int selected) {
-        return new ConnectionSettings(login, name, protocol, selected, isNoTouch, isCacheable, reads);
+    ConnectionSettings withLogin(@Nullable Login value) {
+        return new ConnectionSettings(value, name, protocol, database, isNoTouch, isCacheable, reads, tracking);
+    }
+
+    ConnectionSettings withClient(String newName, int newProtocol) {
+        return new ConnectionSettings(login, newName, newProtocol, database, isNoTouch, isCacheable, reads, tracking);
+    }
+
+    ConnectionSettings withDatabase(int value) {
+        return new ConnectionSettings(login, name, protocol, value, isNoTouch, isCacheable, reads, tracking);
+    }
+
+    ConnectionSettings withNoTouch(boolean value) {
+        return new ConnectionSettings(login, name, protocol, database, value, isCacheable, reads, tracking);
+    }
+
+    ConnectionSettings withCacheable(boolean value) {
+        return new ConnectionSettings(login, name, protocol, database, isNoTouch, value, reads, tracking);
+    }
+
+    ConnectionSettings withReads(ReadOptions value) {
+        return new ConnectionSettings(login, name, protocol, database, isNoTouch, isCacheable, value, tracking);
+    }
+
+    ConnectionSettings withTracking(@Nullable TrackingOptions value) {
+        return new ConnectionSettings(login, name, protocol, database, isNoTouch, isCacheable, reads, value);
     }
 
     /** Whether this is the same instance as other settings. Each change creates a new instance. */

@@ -5,13 +5,11 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.server.acl.Authenticator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the server of one group to the other groups of its node. The defaults are those of a node with one group. */
@@ -50,16 +48,6 @@ public interface GroupContext {
     /** Returns a stage that fails unless all members of the cluster support groups. */
     default CompletionStage<Void> requireSupport() {
         return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this node has only one group"));
-    }
-
-    /**
-     * Opens the session of a client, which may select other groups.
-     *
-     * @param handlers creates the handler for this server's group
-     */
-    default CommandSession openSession(
-            ClientConnection connection, Function<ClientConnection, ClientHandler> handlers) {
-        return handlers.apply(connection);
     }
 
     /** Whether the caller runs on a thread that the commands of other groups need. */

@@ -49,10 +49,10 @@ public final class LocalClient implements InternalClient {
     private final List<Runnable> awaitingStartup = new ArrayList<>();
 
     private final String remote;
-    private final CommandSession session;
+    private final ClientSession session;
 
     /** The handler for the group to which this client has connected. */
-    private final ClientHandler commands;
+    private final GroupChannel commands;
 
     private final StateMachineRunner runner;
     /** Whether this client acts for a remote client, which can log in. */
@@ -65,7 +65,7 @@ public final class LocalClient implements InternalClient {
     private volatile boolean closed;
 
     public LocalClient(SharedConnectionContext context, StateMachineRunner runner) {
-        this(context, runner, "in-process", true, null);
+        this(context, runner, "in-process", ClientKind.EXTERNAL, null);
     }
 
     /**
@@ -74,33 +74,21 @@ public final class LocalClient implements InternalClient {
      * @param remote the remote client's address
      */
     public LocalClient(SharedConnectionContext context, StateMachineRunner runner, String remote) {
-        this(
-                context,
-                runner,
-                remote,
-                true,
-                new ConnectionPrincipal(
-                        context.authenticator(), context.group().name(), remote, () -> "addr=" + remote));
+        this(context, runner, remote, ClientKind.EXTERNAL, context.newPrincipal(remote, () -> "addr=" + remote));
     }
 
     LocalClient(
             SharedConnectionContext context,
             StateMachineRunner runner,
             String remote,
-            boolean isCounted,
+            ClientKind kind,
             @Nullable ConnectionPrincipal principal) {
         this.remote = remote;
         this.runner = runner;
         this.isProxy = principal != null;
-        this.session = (isCounted ? context.group() : GroupContext.NONE)
-                .openSession(
-                        new InProcessConnection(),
-                        connection -> new ClientHandler(connection, context, runner, 0, isCounted, principal));
-        this.commands = (ClientHandler) session.handler();
-        if (principal != null) {
-            context.connections().register(commands);
-        }
-        context.connections().registerInProcess(this, commands);
+        this.session = new ClientSession(new InProcessConnection(), context, runner, kind, principal);
+        this.commands = session.home();
+        context.connections().registerInProcess(this, session);
         if (principal != null && principal.isUserDeleted()) {
             commands.replies().abort(); // The user was deleted before this client was registered.
         }
@@ -108,7 +96,7 @@ public final class LocalClient implements InternalClient {
 
     /** Creates a client for the node's internal commands, which is not counted in the client statistics. */
     static LocalClient internal(SharedConnectionContext context, StateMachineRunner runner) {
-        return new LocalClient(context, runner, "engine", false, null);
+        return new LocalClient(context, runner, "engine", ClientKind.INTERNAL, null);
     }
 
     /**

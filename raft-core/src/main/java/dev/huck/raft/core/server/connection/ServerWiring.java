@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.connection;
 
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Options;
@@ -16,6 +17,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.AclLog;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
@@ -71,6 +73,7 @@ public final class ServerWiring implements ConnectedClients {
                 authenticator,
                 pubSub,
                 new ConnectionRegistry(),
+                this,
                 new CommandPreparer(env),
                 host.budget(),
                 host.metrics(),
@@ -137,13 +140,25 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     @Override
+    public InternalClient openWaiting() {
+        LocalClient client = LocalClient.internal(context, runner);
+        client.waitForLeaders();
+        return client;
+    }
+
+    @Override
+    public Client openFor(String remote, @Nullable ConnectionPrincipal user) {
+        return new LocalClient(context, runner, remote, ClientKind.EXTERNAL, user);
+    }
+
+    @Override
     public InternalClient openForwarding() {
         return LocalClient.forwarding(context, runner);
     }
 
     @Override
     public ForwardedClient openRemote(ForwardedConnection connection, long term) {
-        return ClientHandler.ofRemote(connection, context, runner, term);
+        return new GroupChannel(connection, context, runner, ClientKind.INTERNAL, term, null);
     }
 
     @Override

@@ -9,11 +9,14 @@ import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The objects that all connections of a node share.
@@ -25,6 +28,7 @@ import java.util.function.LongSupplier;
  * @param authenticator authenticates clients
  * @param pubSub this node's subscribers and {@code MONITOR} clients
  * @param connections the registry of connected clients
+ * @param clients opens in-process clients
  * @param preparer the threads that prepare commands
  * @param budget limits the memory of clients' commands and replies
  * @param metrics the node's metrics
@@ -40,6 +44,7 @@ public record SharedConnectionContext(
         Authenticator authenticator,
         PubSubService pubSub,
         ConnectionRegistry connections,
+        ConnectedClients clients,
         CommandPreparer preparer,
         ClientMemoryBudget budget,
         NodeMetrics metrics,
@@ -59,5 +64,10 @@ public record SharedConnectionContext(
         return refusal == null
                 ? cluster.changeMembers(change)
                 : CompletableFuture.failedFuture(new HuckException.Rejected(refusal));
+    }
+
+    /** Returns the user of a new connection; {@code description} describes the client for {@code ACL LOG}. */
+    ConnectionPrincipal newPrincipal(String remote, Supplier<String> description) {
+        return ConnectionPrincipal.ofNewConnection(authenticator, group.name(), remote, description);
     }
 }

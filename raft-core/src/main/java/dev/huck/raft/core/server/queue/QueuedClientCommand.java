@@ -74,6 +74,8 @@ public final class QueuedClientCommand implements ClientRequest {
      * state machine thread.
      */
     public long cost = OVERHEAD;
+    /** Whether the client's router has reserved the {@link #cost}, so that this operation's queue does not count it. */
+    public boolean isReserved;
 
     /** The function from the routing pass that writes the reply of a write, or of a read with a query. */
     public @Nullable Responder<Object> responder;

@@ -373,7 +373,7 @@ public final class ReplyQueue {
         if (head != null) {
             answered++;
             unsent = true;
-            answeredBytes += head.cost;
+            answeredBytes += head.isReserved ? 0 : head.cost;
             if (head.recorded != null) {
                 answeredBytes += head.recorded.cost();
                 recordedBytes -= head.recorded.cost();
@@ -472,7 +472,8 @@ public final class ReplyQueue {
         long bytes = 0;
         for (QueuedClientCommand each = oldest; each != null; each = each.next) {
             RecordedReply recorded = each.recorded;
-            bytes += Math.max(QueuedClientCommand.OVERHEAD, each.cost) + (recorded == null ? 0 : recorded.cost());
+            bytes += (each.isReserved ? 0 : Math.max(QueuedClientCommand.OVERHEAD, each.cost))
+                    + (recorded == null ? 0 : recorded.cost());
         }
         return bytes;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTable {
     /** The sessions by id, least recently used first. */
-    private final LinkedHashMap<Long, ClientSession> sessions = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, ExactlyOnceSession> sessions = new LinkedHashMap<>();
 
     private long bytes;
 
@@ -68,7 +68,7 @@ public final class SessionTable {
     /** Opens a session with the given id, which it has in all shards, unless that session is open. Returns the id. */
     public long open(long id, long now, SessionLimits limits) {
         expire(now, limits);
-        ClientSession opened = new ClientSession(id, now);
+        ExactlyOnceSession opened = new ExactlyOnceSession(id, now);
         if (sessions.putIfAbsent(id, opened) == null) {
             bytes += opened.cost();
         }
@@ -86,7 +86,7 @@ public final class SessionTable {
      */
     public boolean close(long id, long now, SessionLimits limits) {
         expire(now, limits);
-        ClientSession closed = sessions.remove(id);
+        ExactlyOnceSession closed = sessions.remove(id);
         if (closed == null) {
             return false;
         }
@@ -103,7 +103,7 @@ public final class SessionTable {
      */
     public SessionVerdict admit(SessionTag tag, long now, SessionLimits limits) {
         expire(now, limits);
-        ClientSession session = sessions.remove(tag.session());
+        ExactlyOnceSession session = sessions.remove(tag.session());
         if (session == null) {
             return new RejectCommand("NOSESSION session " + tag.session()
                     + " is not open (any more): this attempt was not executed, and none under its id will be");
@@ -116,7 +116,7 @@ public final class SessionTable {
         return verdict;
     }
 
-    private static SessionVerdict decide(ClientSession session, SessionTag tag, SessionLimits limits) {
+    private static SessionVerdict decide(ExactlyOnceSession session, SessionTag tag, SessionLimits limits) {
         session.acknowledge(tag.firstUnanswered());
         long next = session.lastSequence() + 1;
         if (tag.sequence() > next) {
@@ -149,12 +149,12 @@ public final class SessionTable {
      * @param limits the session limits in force for this command
      */
     public void storeReply(SessionTag tag, byte @Nullable [] reply, SessionLimits limits) {
-        ClientSession session = sessions.get(tag.session());
+        ExactlyOnceSession session = sessions.get(tag.session());
         if (session == null) {
             throw new AssertionError("session " + tag.session() + " disappeared while its command ran");
         }
         long before = session.cost();
-        session.storeReply(reply == null || reply.length > limits.replyBytes() ? ClientSession.NOT_KEPT : reply);
+        session.storeReply(reply == null || reply.length > limits.replyBytes() ? ExactlyOnceSession.NOT_KEPT : reply);
         bytes += session.cost() - before;
         evict(limits);
     }
@@ -166,7 +166,7 @@ public final class SessionTable {
      * @param last the last number to skip
      */
     public void skip(SessionTag first, long last, SessionLimits limits) {
-        ClientSession session = sessions.get(first.session());
+        ExactlyOnceSession session = sessions.get(first.session());
         if (session == null) {
             return;
         }
@@ -174,7 +174,7 @@ public final class SessionTable {
         session.acknowledge(first.firstUnanswered());
         if (session.lastSequence() + 1 >= first.sequence()) {
             while (session.lastSequence() < last && session.replyBytes() <= limits.replyBytes()) {
-                session.storeReply(ClientSession.NOT_KEPT);
+                session.storeReply(ExactlyOnceSession.NOT_KEPT);
             }
         }
         bytes += session.cost() - before;
@@ -182,9 +182,9 @@ public final class SessionTable {
 
     /** Removes the sessions that have been idle for too long, measured in replicated time. */
     private void expire(long now, SessionLimits limits) {
-        Iterator<ClientSession> idle = sessions.values().iterator();
+        Iterator<ExactlyOnceSession> idle = sessions.values().iterator();
         while (idle.hasNext()) {
-            ClientSession session = idle.next();
+            ExactlyOnceSession session = idle.next();
             if (session.usedAt() + limits.expiryNanos() > now) {
                 return;
             }
@@ -198,7 +198,7 @@ public final class SessionTable {
      * is never evicted.
      */
     private void evict(SessionLimits limits) {
-        Iterator<ClientSession> idle = sessions.values().iterator();
+        Iterator<ExactlyOnceSession> idle = sessions.values().iterator();
         while (sessions.size() > 1 && (sessions.size() > limits.maxSessions() || bytes > limits.totalBytes())) {
             bytes -= idle.next().cost();
             idle.remove();
@@ -218,7 +218,7 @@ public final class SessionTable {
     /** Recomputes the approximate memory of all sessions, in bytes. */
     public long recomputeBytes() {
         long sum = 0;
-        for (ClientSession session : sessions.values()) {
+        for (ExactlyOnceSession session : sessions.values()) {
             sum += session.recomputeCost();
         }
         return sum;
@@ -227,7 +227,7 @@ public final class SessionTable {
     /** Returns a copy that later commands do not change, so that a snapshot can write it while commands run. */
     public SessionTableSnapshot capture() {
         List<SessionTableSnapshot.SavedSession> rows = new ArrayList<>(sessions.size());
-        for (Map.Entry<Long, ClientSession> each : sessions.entrySet()) {
+        for (Map.Entry<Long, ExactlyOnceSession> each : sessions.entrySet()) {
             rows.add(each.getValue().capture());
         }
         return new SessionTableSnapshot(rows);
@@ -244,7 +244,7 @@ public final class SessionTable {
         SessionTable table = new SessionTable();
         for (SessionTableSnapshot.SavedSession row :
                 SessionTableSnapshot.read(format, in).rows()) {
-            ClientSession session = ClientSession.of(row);
+            ExactlyOnceSession session = ExactlyOnceSession.of(row);
             table.sessions.put(row.id(), session);
             table.bytes += session.cost();
         }

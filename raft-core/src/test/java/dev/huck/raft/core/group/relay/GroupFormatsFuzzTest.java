@@ -41,7 +41,8 @@ class GroupFormatsFuzzTest {
             2,
             true,
             false,
-            new ReadOptions(Consistency.LOW, null, 7));
+            new ReadOptions(Consistency.LOW, null, 7),
+            null);
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("huck.seed", 1));
 

@@ -43,7 +43,7 @@ class ReplyMergerTest {
             int i = unanswered.remove(random.nextInt(Math.min(5, unanswered.size())));
             merger.addBefore(slots.get(i), item("ERR before " + i));
             take();
-            slots.get(i).answer(item("ERR reply " + i));
+            slots.get(i).accept(item("ERR reply " + i));
             merger.addAfter(slots.get(i), item("ERR after " + i));
             take();
         }
@@ -56,7 +56,7 @@ class ReplyMergerTest {
     void messageDoesNotWaitForTheReplyToALaterCommand() {
         ReplyMerger.Slot answered = merger.reserve(0);
         merger.reserve(0);
-        answered.answer(item("ERR reply"));
+        answered.accept(item("ERR reply"));
         take();
         merger.addAfter(answered, item("ERR message"));
         take();

@@ -154,7 +154,7 @@ final class ReadStalenessBoundsTest {
         shell.commit("inc", "inc");
         shell.commit("inc");
         assertEquals(":0", client.send("RAFT INDEX").received());
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         assertEquals(":3 :2", client.send("get", "raft index").received());
         client.send("inc", "raft index");
         shell.commitAll();

@@ -9,7 +9,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
-import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
@@ -30,7 +30,7 @@ final class UnflushedRepliesTest {
     private final UnflushedBytesMeter meter = new UnflushedBytesMeter();
     private CommandProcessingFixture shell;
     private List<MeteredConnection> connections;
-    private List<ClientHandler> sessions;
+    private List<ClientSession> sessions;
 
     @BeforeEach
     void connect() throws IOException {
@@ -40,12 +40,12 @@ final class UnflushedRepliesTest {
         for (int i = 0; i < CLIENTS; i++) {
             MeteredConnection connection = new MeteredConnection(meter);
             connections.add(connection);
-            sessions.add(new ClientHandler(connection, shell.context, shell.machines));
+            sessions.add(new ClientSession(connection, shell.context, shell.machines));
         }
     }
 
     private void all(Consistency consistency, String... commands) {
-        for (ClientHandler session : sessions) {
+        for (ClientSession session : sessions) {
             for (String command : commands) {
                 session.submit(CommandProcessingFixture.command(command), ReadOptions.at(consistency));
             }
@@ -94,7 +94,7 @@ final class UnflushedRepliesTest {
 
     @Test
     void repliesToOneClientAreFlushedAtConnectionLimit() {
-        ClientHandler session = sessions.get(0);
+        ClientSession session = sessions.get(0);
         for (int i = 0; i < 10; i++) {
             session.submit(Command.of("long", 60_000), ReadOptions.at(Consistency.LOW));
         }
@@ -106,7 +106,7 @@ final class UnflushedRepliesTest {
 
     @Test
     void clientWithManyLargeRepliesDoesNotStarveNextClient() {
-        ClientHandler greedy = sessions.get(0);
+        ClientSession greedy = sessions.get(0);
         for (int i = 0; i < 50; i++) {
             greedy.submit(Command.of("large"), ReadOptions.at(Consistency.LOW));
         }
@@ -119,7 +119,7 @@ final class UnflushedRepliesTest {
                 super.flush();
             }
         };
-        ClientHandler next = new ClientHandler(modest, shell.context, shell.machines);
+        ClientSession next = new ClientSession(modest, shell.context, shell.machines);
         next.submit(Command.of("long", 10), ReadOptions.at(Consistency.LOW));
         next.flush();
         shell.manualThread.run();
@@ -137,7 +137,7 @@ final class UnflushedRepliesTest {
 
     @Test
     void immediateRepliesAreFlushedAtConnectionLimit() {
-        ClientHandler session = sessions.get(0);
+        ClientSession session = sessions.get(0);
         for (int i = 0; i < 100; i++) {
             session.submit(Command.of("ECHO", new byte[40_000]));
         }
@@ -148,7 +148,7 @@ final class UnflushedRepliesTest {
 
     @Test
     void expiredLeaseDiscardsOnlyThatReadsReply() {
-        ClientHandler session = sessions.get(0);
+        ClientSession session = sessions.get(0);
         session.submit(Command.of("large"), ReadOptions.at(Consistency.LOW));
         session.submit(Command.of("long", 50_000), ReadOptions.at(Consistency.LOW));
         session.submit(Command.of("large"), ReadOptions.at(Consistency.MEDIUM));

@@ -96,7 +96,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandBlockedAtLostLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedClientCommand pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
+        QueuedClientCommand pop = Objects.requireNonNull(guest.session.home().replies().blockedAtLeader);
         long lost = shell.term;
         shell.beginTerm();
         shell.commit("push a");
@@ -112,7 +112,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandCancelledByFormerLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedClientCommand pop = Objects.requireNonNull(guest.session.replies().blockedAtLeader);
+        QueuedClientCommand pop = Objects.requireNonNull(guest.session.home().replies().blockedAtLeader);
         ReplyCodec released = new ReplyCodec();
         released.error(BlockedClients.RELEASED);
         shell.machines.relayReply(pop, 3, released.take().get(0));
@@ -127,7 +127,7 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void blockedCommandServedByLostLeaderIsAnsweredFromLog() {
         TestClient guest = blockedAtLeader();
-        loseLeader(Objects.requireNonNull(guest.session.replies().blockedAtLeader));
+        loseLeader(Objects.requireNonNull(guest.session.home().replies().blockedAtLeader));
         shell.commit("push a");
         assertEquals("$a", guest.received());
         shell.beginTerm();

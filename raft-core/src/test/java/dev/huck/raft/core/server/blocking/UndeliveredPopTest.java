@@ -134,7 +134,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void followerPushesBackElementPoppedBeforeLeaderLearnsOfDisconnect() {
         TestClient gone = blockedAtLeader();
-        QueuedClientCommand pop = gone.session.replies().blockedAtLeader;
+        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader;
         gone.session.closed();
         shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         shell.commit("push a");
@@ -144,7 +144,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void followerPushesBackElementThatLeaderSendsAfterDisconnect() {
         TestClient gone = blockedAtLeader();
-        QueuedClientCommand pop = gone.session.replies().blockedAtLeader;
+        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader;
         gone.session.inputEnded();
         relay(pop, reply -> reply.text("a"));
         assertEquals("", gone.received());
@@ -179,7 +179,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void elementDeliveredByFollowerIsNotPushedBack() {
         TestClient guest = blockedAtLeader();
-        relay(guest.session.replies().blockedAtLeader, reply -> reply.text("a"));
+        relay(guest.session.home().replies().blockedAtLeader, reply -> reply.text("a"));
         assertEquals("$a", guest.received());
         guest.session.closed();
         shell.commit("push a");

@@ -70,7 +70,7 @@ final class ClientCommandMemoryLimitTest {
         shell.manualThread.run();
         for (TestClient guest : guests) {
             assertEquals(0, guest.session.heldBytes());
-            assertEquals(0, guest.session.replies().recordedBytes);
+            assertEquals(0, guest.session.home().replies().recordedBytes);
         }
         assertEquals(0, budget.held());
     }
@@ -229,11 +229,11 @@ final class ClientCommandMemoryLimitTest {
     @Test
     void longErrorMessagesCountAgainstBudget() {
         TestClient guest = stalledClient();
-        guest.session.error("ERR " + "x".repeat(MEGABYTE));
+        guest.session.home().error("ERR " + "x".repeat(MEGABYTE));
         guest.session.flush();
         assertTrue(guest.session.heldBytes() > MEGABYTE);
         for (int i = 0; i < 20; i++) {
-            guest.session.error("ERR " + "x".repeat(MEGABYTE));
+            guest.session.home().error("ERR " + "x".repeat(MEGABYTE));
         }
         guest.session.flush();
         assertTrue(budget.held() <= LIMIT + LIMIT / 8, budget.held() + " bytes");
@@ -248,8 +248,8 @@ final class ClientCommandMemoryLimitTest {
         shell.commitAll();
         shell.manualThread.run();
         assertTrue(
-                guest.session.replies().recordedBytes <= budget.connectionLimit(),
-                guest.session.replies().recordedBytes + " bytes");
+                guest.session.home().replies().recordedBytes <= budget.connectionLimit(),
+                guest.session.home().replies().recordedBytes + " bytes");
         release();
         String received = guest.received();
         assertEquals(3, count(received, "-UNKNOWN the command was executed, but its reply was too long"));

@@ -116,7 +116,7 @@ final class CommandOrderTest {
 
     @Test
     void connectionsConsistencyOverridesNodeDefault() {
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         assertEquals(":0", client.send("get").received());
         client.read(Consistency.HIGH, "get");
         assertEquals(Consistency.HIGH, shell.loop.take().consistency);
@@ -124,7 +124,7 @@ final class CommandOrderTest {
 
     @Test
     void lowConsistencyReadBetweenWritesSeesOnlyEarlierWrite() {
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         client.send("inc", "get", "inc", "get");
         shell.commitAll();
         assertEquals(":1 :1 :2 :2", client.received());

@@ -10,9 +10,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that a prepared command runs on the state machine with the identity and settings of the original client. */
 class CommandPreparerTest {
     private CommandProcessingFixture shell;
-    private ClientHandler session;
+    private ClientSession session;
     private final TestConnection connection = new TestConnection(true) {
         @Override
         public String name() {
@@ -96,7 +94,7 @@ class CommandPreparerTest {
         shell.boot();
         shell.machines.start(0);
         shell.manualThread.run();
-        session = new ClientHandler(connection, shell.context, shell.machines);
+        session = new ClientSession(connection, shell.context, shell.machines);
     }
 
     private String answer(String command) {
@@ -139,9 +137,9 @@ class CommandPreparerTest {
 
     @Test
     void preparedReadUsesConnectionsReadOptions() {
-        session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", answer("raft read low"));
         assertEquals("+OK", answer("run get"), "at the node's own level it would wait for the leader");
-        session.setReadOptions(ReadOptions.at(Consistency.LOW).minIndex(1));
+        assertEquals("+OK", answer("raft read low minindex 1"));
         assertEquals("", answer("run get"));
         shell.commit("raft publish news a");
         shell.manualThread.run();

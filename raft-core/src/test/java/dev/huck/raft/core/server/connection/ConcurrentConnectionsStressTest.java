@@ -198,7 +198,7 @@ final class ConcurrentConnectionsStressTest {
         }
 
         private void send() {
-            ClientHandler session = new ClientHandler(connection, shell.context, shell.machines);
+            ClientSession session = new ClientSession(connection, shell.context, shell.machines);
             while (sent.size() < COMMANDS) {
                 int pipeline = Math.min(1 + random.nextInt(16), COMMANDS - sent.size());
                 for (int i = 0; i < pipeline; i++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Tests commands that hand their connection over to another protocol. */
 class ConnectionTakeOverTest {
     private final TakeOverConnection connection = new TakeOverConnection();
-    private ClientHandler session;
+    private ClientSession session;
     private CommandProcessingFixture shell;
 
     /** A state machine that takes over the connection for every command except {@code inc}. */
@@ -72,7 +72,7 @@ class ConnectionTakeOverTest {
     void start() throws IOException {
         shell = new CommandProcessingFixture(new MemoryDisk(), TakeOverMachine::new);
         shell.boot();
-        session = new ClientHandler(connection, shell.context, shell.machines);
+        session = new ClientSession(connection, shell.context, shell.machines);
     }
 
     private void send(String... commands) {

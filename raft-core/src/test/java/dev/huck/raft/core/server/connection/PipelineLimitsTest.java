@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Consistency;
-import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
@@ -103,7 +101,7 @@ final class PipelineLimitsTest {
 
     @Test
     void bufferedRepliesBehindSlowCommandAreLimited() {
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         client.send("RAFTSNAPSHOT");
         for (int i = 0; i < 20; i++) {
             client.send("large");
@@ -118,6 +116,6 @@ final class PipelineLimitsTest {
         String busy = "-BUSY too many replies are waiting for a slow command; nothing was read";
         assertEquals(4, received.split(busy, -1).length - 1);
         assertTrue(received.endsWith(" :1"));
-        assertEquals(0, client.session.replies().recordedBytes);
+        assertEquals(0, client.session.home().replies().recordedBytes);
     }
 }

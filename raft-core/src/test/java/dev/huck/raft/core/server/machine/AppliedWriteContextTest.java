@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
@@ -37,7 +36,7 @@ final class AppliedWriteContextTest {
 
     @Test
     void readInMiddleOfEntrySeesTimeOfPrecedingCommand() {
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         client.send("inc", "when", "inc");
         shell.commitAll();
         assertEquals(":1 $1 @1000 :2", client.received());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
@@ -249,7 +248,7 @@ final class StateMachineFaultTest {
 
     @Test
     void connectionNeverSeesOlderStateAfterRebuild() {
-        client.session.setReadOptions(ReadOptions.at(Consistency.LOW));
+        assertEquals("+OK", client.send("raft read low").received());
         shell.commit("inc");
         assertEquals(":1", client.send("get").received());
         shell.commit("error");

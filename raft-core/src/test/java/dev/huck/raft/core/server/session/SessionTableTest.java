@@ -163,7 +163,7 @@ class SessionTableTest {
             assertTrue(table.bytes() <= 1_500, "after " + i + ": " + table.bytes());
             long counted = 0;
             for (SessionTableSnapshot.SavedSession row : table.capture().rows()) {
-                counted += ClientSession.of(row).cost();
+                counted += ExactlyOnceSession.of(row).cost();
             }
             assertEquals(counted, table.bytes());
         }

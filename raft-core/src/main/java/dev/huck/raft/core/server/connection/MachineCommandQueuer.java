@@ -14,7 +14,6 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RecordingApplier;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * or a switch to another protocol, and adds the matching operation to the connection's {@link CommandPipeline}. Connection's
  * thread only.
  */
-final class CommandRouter {
+final class MachineCommandQueuer {
     /** A longer staleness bound is reduced to this value. */
     private static final Duration MAX_STALENESS = Duration.ofDays(3650);
 
@@ -46,19 +45,17 @@ final class CommandRouter {
     private final CommandPipeline pipeline;
     private final ConnectionCallerIdentity caller;
     private final RecordingApplier routing;
-    /** The connection's default read options, which any thread may set. */
-    private volatile ReadOptions defaultReadOptions = ReadOptions.DEFAULT;
+    private final ChannelSubscriptions subscriptions;
 
-    private boolean isTracking;
-    private boolean isCacheable = true;
-
-    CommandRouter(
+    MachineCommandQueuer(
             ClientConnection connection,
             SharedConnectionContext context,
             StateMachineRunner runner,
             ReplyQueue replies,
             CommandPipeline pipeline,
-            ConnectionCallerIdentity caller) {
+            ConnectionCallerIdentity caller,
+            ChannelSubscriptions subscriptions) {
+        this.subscriptions = subscriptions;
         this.connection = connection;
         this.context = context;
         this.runner = runner;
@@ -68,43 +65,9 @@ final class CommandRouter {
         this.routing = new RecordingApplier(replies.term == 0 ? caller : Caller.NONE);
     }
 
-    /** Sets the default options for reads that specify no options. */
-    void setReadOptions(ReadOptions options) {
-        defaultReadOptions = options;
-    }
-
-    ReadOptions readOptions() {
-        return defaultReadOptions;
-    }
-
-    boolean isCacheable() {
-        return isCacheable;
-    }
-
-    /** Returns a supplier of in-process clients that act as the connection's current user. */
-    Supplier<Client> clientsOfCurrentUser() {
-        ConnectionPrincipal principal = caller.principalCopy();
-        String remote = connection.remote();
-        return () -> new LocalClient(context, runner, remote, true, principal);
-    }
-
-    boolean isTracking() {
-        return isTracking;
-    }
-
-    /** Sets whether the client has tracking on for the following commands. */
-    void setTracking(boolean value) {
-        isTracking = value;
-    }
-
-    /** Sets whether the client may cache the following replies while it has tracking on. */
-    void setCacheable(boolean value) {
-        isCacheable = value;
-    }
-
     private void markTracking(QueuedClientCommand operation) {
-        operation.isFromTrackingClient = isTracking;
-        operation.isCacheable = isTracking && isCacheable;
+        operation.isFromTrackingClient = subscriptions.isTracking();
+        operation.isCacheable = subscriptions.isTracking() && caller.settings().isCacheable();
     }
 
     /** Routes a state machine command. Unset read options are taken from the connection's defaults. */
@@ -215,7 +178,7 @@ final class CommandRouter {
     /** Hands the connection over to another protocol, once all earlier commands are answered. */
     private void takeOver(Command command) {
         Function<ByteConnection, ByteHandler> opener = Objects.requireNonNull(routing.opener());
-        Supplier<Client> client = clientsOfCurrentUser();
+        Supplier<Client> client = caller.clientsOfCurrentUser();
         replies.backpressure.suspendReading();
         QueuedClientCommand handOver = QueuedClientCommand.deferred(replies, () -> {
             replies.flushReplies();
@@ -233,7 +196,7 @@ final class CommandRouter {
 
     /** Fills the unset read options with the connection's defaults. */
     private ReadOptions withDefaults(ReadOptions requested) {
-        ReadOptions own = defaultReadOptions;
+        ReadOptions own = caller.settings().reads();
         if (requested.equals(ReadOptions.DEFAULT)) {
             return own;
         }
@@ -256,7 +219,7 @@ final class CommandRouter {
                 routing,
                 epoch);
         read.isNoTouch = caller.isNoTouch();
-        read.dependsOnCaller = caller.wasInspected() || isTracking || read.isNoTouch;
+        read.dependsOnCaller = caller.wasInspected() || subscriptions.isTracking() || read.isNoTouch;
         markTracking(read);
         if (read.isForReplicator()) {
             pipeline.enqueueForReplicator(read, command);

@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** One client session: the last sequence number that has run, and the replies that the client has not acknowledged. */
-final class ClientSession {
+final class ExactlyOnceSession {
     /** The placeholder for a reply that was too long to store. */
     static final byte[] NOT_KEPT = {};
 
@@ -23,13 +23,13 @@ final class ClientSession {
     private long lastSequence;
     private long replyBytes;
 
-    ClientSession(long id, long now) {
+    ExactlyOnceSession(long id, long now) {
         this.id = id;
         this.usedAt = now;
     }
 
-    static ClientSession of(SessionTableSnapshot.SavedSession row) {
-        ClientSession session = new ClientSession(row.id(), row.usedAt());
+    static ExactlyOnceSession of(SessionTableSnapshot.SavedSession row) {
+        ExactlyOnceSession session = new ExactlyOnceSession(row.id(), row.usedAt());
         session.lastSequence = row.last() - row.replies().size();
         row.replies().forEach(session::storeReply);
         return session;

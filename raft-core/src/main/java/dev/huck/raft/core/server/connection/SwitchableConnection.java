@@ -1,23 +1,22 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.server.connection.SingleReplyConnection;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of the default group's handler. It is the client's connection itself until the client selects another group;
- * from then on, the handler's output is recorded like that of every group.
+ * The connection of the default group's channel. It is the client's connection itself until the client selects another group;
+ * from then on, the channel's output is recorded like that of every group.
  */
-final class SwitchableConnection implements ClientConnection, SingleReplyConnection {
+public final class SwitchableConnection implements ClientConnection, SingleReplyConnection {
     private final ClientConnection client;
     private volatile ClientConnection target;
-    private volatile boolean handlerReads = true;
+    private volatile boolean channelReads = true;
     private volatile boolean routerReads = true;
 
     /** Set and used by the thread that currently may write replies. */
@@ -29,12 +28,12 @@ final class SwitchableConnection implements ClientConnection, SingleReplyConnect
     }
 
     /** Returns the client's own connection. */
-    ClientConnection client() {
+    public ClientConnection client() {
         return client;
     }
 
     /** Switches once the replies written so far are flushed. Called by the thread that currently may write replies. */
-    void switchAfterFlush(ClientConnection recording, Runnable then) {
+    public void switchAfterFlush(ClientConnection recording, Runnable then) {
         afterFlush = () -> {
             target = recording;
             then.run();
@@ -53,12 +52,12 @@ final class SwitchableConnection implements ClientConnection, SingleReplyConnect
 
     @Override
     public void setReading(boolean reading) {
-        handlerReads = reading;
+        channelReads = reading;
         updateReading();
     }
 
     /** Pauses or resumes reading for the commands of all groups. Thread-safe. */
-    void setRouterReading(boolean reading) {
+    public void setRouterReading(boolean reading) {
         routerReads = reading;
         updateReading();
     }
@@ -67,9 +66,9 @@ final class SwitchableConnection implements ClientConnection, SingleReplyConnect
     private void updateReading() {
         boolean reading;
         do {
-            reading = handlerReads && routerReads;
+            reading = channelReads && routerReads;
             client.setReading(reading);
-        } while (reading != (handlerReads && routerReads));
+        } while (reading != (channelReads && routerReads));
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the methods by which a transport asks whether a command is known, and resets a connection. */
-final class ClientHandlerQueriesTest {
+final class ClientSessionQueriesTest {
     private CommandProcessingFixture shell;
     private TestClient client;
 

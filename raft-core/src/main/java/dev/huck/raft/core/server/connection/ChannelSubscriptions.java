@@ -1,0 +1,215 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes what a {@link GroupChannel} pushes to its client, in order with the client's commands: messages, and
+ * invalidations of tracked keys. Connection's thread only, unless stated otherwise.
+ */
+final class ChannelSubscriptions {
+    private final PubSubService pubSub;
+    private final ClientMemoryBudget budget;
+    private final StateMachineRunner runner;
+    private final ReplyQueue replies;
+    private final CommandPipeline pipeline;
+    /** The number of subscription commands that are queued but have not run yet. */
+    private final AtomicInteger pendingChanges = new AtomicInteger();
+
+    /** Null until the first subscription. Set by the state machine thread. */
+    private volatile @Nullable ClientSubscriptions subscriptions;
+
+    /** The newest subscription change that waits for the cluster to count it. State machine thread only. */
+    private @Nullable QueuedClientCommand lastChangeAwaitingCount;
+
+    private boolean listens;
+    private boolean isTracking;
+
+    ChannelSubscriptions(
+            PubSubService pubSub,
+            ClientMemoryBudget budget,
+            StateMachineRunner runner,
+            ReplyQueue replies,
+            CommandPipeline pipeline) {
+        this.pubSub = pubSub;
+        this.budget = budget;
+        this.runner = runner;
+        this.replies = replies;
+        this.pipeline = pipeline;
+    }
+
+    /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
+    boolean listens() {
+        return listens;
+    }
+
+    boolean isTracking() {
+        return isTracking;
+    }
+
+    /** Whether the client is subscribed, and no queued command can change that. */
+    boolean staysSubscribed() {
+        return replies.subscribes() && pendingChanges.get() == 0;
+    }
+
+    /** Thread-safe. */
+    ClientSubscriptions.Counts counts() {
+        ClientSubscriptions known = subscriptions;
+        return known == null ? ClientSubscriptions.Counts.NONE : known.counts();
+    }
+
+    /** Whether a user may keep the subscriptions. State machine thread only. */
+    boolean arePermittedFor(ConnectionPrincipal user) {
+        ClientSubscriptions known = subscriptions;
+        return known == null || known.isPermittedFor(user);
+    }
+
+    /** Turns tracking on, or off for null, and replies. */
+    void track(@Nullable TrackingOptions options, Predicate<byte[]> mayRead) {
+        if (options == null) {
+            stopTracking();
+            pipeline.reply(ReplySink::ok);
+            return;
+        }
+        isTracking = true;
+        pipeline.enqueueBarrier(QueuedClientCommand.local(replies, sink -> {
+            runner.startTracking(replies, options, mayRead);
+            sink.ok();
+        }));
+    }
+
+    private void stopTracking() {
+        if (isTracking) {
+            isTracking = false;
+            pipeline.enqueueMandatory(QueuedClientCommand.local(
+                    replies, sink -> runner.keyTracker().stop(replies)));
+        }
+    }
+
+    /** Ends the tracking and all subscriptions, without a reply. */
+    void reset() {
+        stopTracking();
+        if (listens) {
+            listens = false;
+            pipeline.enqueueMandatory(QueuedClientCommand.deferred(replies, () -> {
+                unsubscribe();
+                return runner.subscriberReporter()
+                        .whenReported()
+                        .thenApply(counted -> ChannelSubscriptions::writeNothing);
+            }));
+        }
+    }
+
+    /** See {@link GroupChannel#changeSubscriptions}. */
+    void change(Consumer<ClientSubscriptions> task, Command command) {
+        listens = true;
+        pendingChanges.incrementAndGet();
+        SubscriptionChange change = new SubscriptionChange(task);
+        if (pipeline.enqueuePrepared(change.operation, command)) {
+            pipeline.flush();
+            runner.execute(change::runIfPreviousAwaitsCount);
+        } else {
+            pendingChanges.decrementAndGet();
+        }
+    }
+
+    /** A queued command that changes the connection's subscriptions. Its methods run on the state machine thread. */
+    private final class SubscriptionChange {
+        private final Consumer<ClientSubscriptions> task;
+        private final QueuedClientCommand operation = QueuedClientCommand.deferred(replies, this::answer);
+        private boolean hasRun;
+        /** Completes when the cluster counts the change; null until the change waits for that. */
+        private @Nullable CompletionStage<Void> counted;
+
+        SubscriptionChange(Consumer<ClientSubscriptions> task) {
+            this.task = task;
+            operation.changesSubscriptions = true;
+        }
+
+        /**
+         * Makes the change without waiting for the previous change's confirmation. A client such as Celery sends
+         * {@code SUBSCRIBE} directly after {@code UNSUBSCRIBE}, and expects messages before it has read a reply.
+         */
+        void runIfPreviousAwaitsCount() {
+            QueuedClientCommand previous = lastChangeAwaitingCount;
+            if (!hasRun
+                    && previous != null
+                    && previous.next == operation
+                    && !replies.isClosed()
+                    && subscriptions().startNextGroup()) {
+                run();
+                var unused = awaitCount();
+            }
+        }
+
+        private void run() {
+            hasRun = true;
+            subscriptions().holdMessages();
+            task.accept(subscriptions());
+            pendingChanges.decrementAndGet();
+        }
+
+        private CompletionStage<Void> awaitCount() {
+            if (counted == null) {
+                lastChangeAwaitingCount = operation;
+                counted = runner.subscriberReporter().whenReported();
+            }
+            return counted;
+        }
+
+        /** Starts the reply, when the command is at the head of the queue. */
+        private CompletionStage<Consumer<Reply>> answer() {
+            if (replies.isClosed()) {
+                return CompletableFuture.completedFuture(ChannelSubscriptions::writeNothing);
+            }
+            if (!hasRun) {
+                run();
+                // Of pipelined changes only the last one waits, so that they share log entries.
+                QueuedClientCommand next = operation.next;
+                if (next != null && next.changesSubscriptions && subscriptions().canHoldMore()) {
+                    return CompletableFuture.completedFuture(ChannelSubscriptions::writeNothing);
+                }
+            }
+            return awaitCount().thenApply(done -> {
+                if (lastChangeAwaitingCount == operation) {
+                    lastChangeAwaitingCount = null;
+                }
+                subscriptions().releaseFirstGroup();
+                return ChannelSubscriptions::writeNothing;
+            });
+        }
+    }
+
+    /** Returns the subscriptions of this connection. State machine thread only. */
+    private ClientSubscriptions subscriptions() {
+        if (subscriptions == null) {
+            subscriptions = new ClientSubscriptions(replies, runner::push, pubSub.subscriptions(), budget);
+        }
+        return subscriptions;
+    }
+
+    /** Ends all subscriptions of this connection, and its tracking. State machine thread only. */
+    void unsubscribe() {
+        runner.keyTracker().stop(replies);
+        if (subscriptions != null) {
+            subscriptions.unsubscribeAll();
+        }
+    }
+
+    private static void writeNothing(Reply reply) {}
+}

@@ -1,0 +1,452 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.SessionDetails;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.core.server.acl.AclUser;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of one client: has the client's login and settings, and passes each command with them to the client's
+ * {@linkplain ClientChannels channels}. Those are a single channel until the client needs a second group. Connection's
+ * thread only, unless stated otherwise.
+ */
+public final class ClientSession implements Session, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
+    private static final String NO_TRACKING_ERROR =
+            "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
+
+    private final SwitchableConnection connection;
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final CommandResolver resolver;
+    /** The channel of the group to which the client has connected. */
+    private final GroupChannel home;
+
+    /** Null if the client stays in its group. */
+    private final @Nullable RouterFactory routers;
+
+    private volatile ClientChannels channels;
+    private volatile ConnectionSettings settings;
+    /** The client's user; null for a client with all permissions. */
+    private volatile @Nullable ConnectionPrincipal principal;
+
+    private volatile String selectedGroup;
+    private int unflushedCommands;
+
+    /** Opens the session of a client of the node's port. */
+    public ClientSession(ClientConnection client, SharedConnectionContext context, StateMachineRunner runner) {
+        this(client, context, runner, ClientKind.EXTERNAL, context.newPrincipal(client.remote(), client::description));
+    }
+
+    /** @param principal the client's user; null to grant all permissions */
+    public ClientSession(
+            ClientConnection client,
+            SharedConnectionContext context,
+            StateMachineRunner runner,
+            ClientKind kind,
+            @Nullable ConnectionPrincipal principal) {
+        this.connection = new SwitchableConnection(client);
+        this.context = context;
+        this.runner = runner;
+        this.resolver = new CommandResolver(context);
+        this.principal = principal;
+        this.settings = ConnectionSettings.INITIAL.withLogin(principal == null ? null : principal.login());
+        this.home = new GroupChannel(connection, context, runner, kind, 0, principal);
+        this.channels = home;
+        this.routers = kind == ClientKind.EXTERNAL && context.group() instanceof RouterFactory factory ? factory : null;
+        this.selectedGroup = context.group().name();
+        if (principal != null) {
+            context.connections().register(this);
+        }
+    }
+
+    /** Returns the channel of the group to which the client has connected. */
+    public GroupChannel home() {
+        return home;
+    }
+
+    public SwitchableConnection connection() {
+        return connection;
+    }
+
+    /** Returns the current settings. The transport keeps the name and the protocol. */
+    private ConnectionSettings settings() {
+        ConnectionSettings current = settings;
+        ClientConnection client = connection.client();
+        if (current.protocol() != client.protocol() || !current.name().equals(client.name())) {
+            current = current.withClient(client.name(), client.protocol());
+            settings = current;
+        }
+        return current;
+    }
+
+    // ---- channels
+
+    /** Selects a group before the first command. */
+    public void select(String group) {
+        if (routers != null && !group.equals(Groups.DEFAULT)) {
+            onGroupSelected(group);
+            channels = routers.openRouter(this, group);
+        }
+    }
+
+    /** Notes the client's group, so that the client is disconnected if its user loses that group. Thread-safe. */
+    public void onGroupSelected(String group) {
+        selectedGroup = group;
+    }
+
+    /** Returns the channels, after opening a router if the cluster has shards, or if the command selects a group. */
+    private ClientChannels channelsFor(@Nullable Command command) {
+        ClientChannels current = channels;
+        if (current instanceof GroupChannel && routers != null && !runner.isStarting()) {
+            boolean needsRouter = (routers.routesToShards() && home.caller().attachment() == null)
+                    || (command != null && selectsAnotherGroup(command));
+            if (needsRouter) {
+                current = routers.openRouter(this, Groups.DEFAULT);
+                channels = current;
+            }
+        }
+        return current;
+    }
+
+    private boolean selectsAnotherGroup(Command command) {
+        String group = home.groupSelectedBy(command);
+        return group != null && !group.equals(Groups.DEFAULT) && isLoggedIn() && !home.collects(command);
+    }
+
+    // ---- commands
+
+    @Override
+    public void submit(Command command) {
+        submit(command, ReadOptions.DEFAULT);
+    }
+
+    /** Submits a command with its own read options; unset options are taken from the settings. */
+    public void submit(Command command, ReadOptions options) {
+        unflushedCommands++;
+        ClientChannels to = channelsFor(command);
+        if (ReadOptionsSyntax.isChange(command)) {
+            changeReadOptions(command);
+        }
+        to.submit(command, options, settings());
+    }
+
+    /** The change applies to the next command at once, although a channel confirms it only after the earlier replies. */
+    private void changeReadOptions(Command command) {
+        if (!mustWaitForStartup(command) && !collects(command) && mayRun(command)) {
+            try {
+                settings = settings.withReads(ReadOptionsSyntax.parse(command));
+            } catch (CommandException invalid) {
+                // The channel reports the error.
+            }
+        }
+    }
+
+    @Override
+    public void reply(Consumer<ReplySink> respond) {
+        channels.reply(respond, settings());
+    }
+
+    @Override
+    public void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        channels.answer(
+                channel -> channel.answerLater(
+                        () -> context.cluster()
+                                .askPeerTransports(command)
+                                .thenApply(answers -> reply -> respond.accept(answers, reply)),
+                        command),
+                settings());
+    }
+
+    @Override
+    public void unblock(Session other, boolean withError) {
+        if (other instanceof ClientSession blocked) {
+            channels.answer(
+                    channel -> channel.answerLater(
+                            () -> blocked.channels
+                                    .unblock(withError)
+                                    .thenApply(wasBlocked -> reply -> reply.integer(wasBlocked ? 1 : 0)),
+                            Command.of("client", "unblock")),
+                    settings());
+        } else {
+            reply(sink -> sink.integer(0));
+        }
+    }
+
+    // ---- questions about a command
+
+    /** Asks the state machine only about a command that it does not declare, as it may mistake the question for a command. */
+    @Override
+    public boolean knows(Command command) {
+        Machine machine = channels.machine();
+        if (context.commands().lookUp(command).isBuiltIn()
+                || (machine != null && machine.commands().contains(command.name()))) {
+            return true;
+        }
+        return channels instanceof GroupChannel
+                ? home.isRecognized(command)
+                : machine == null || machine.commands().specs().isEmpty();
+    }
+
+    @Override
+    public boolean writes(Command command) {
+        Machine machine = channels.machine();
+        if (machine == null) {
+            return true;
+        }
+        CommandLookup lookup = context.commands().lookUp(command);
+        CommandSpec spec = lookup.isFound() ? lookup.spec() : machine.commands().spec(command);
+        return spec == null
+                ? machine.commands().specs().isEmpty()
+                : spec.flags().contains("write") || spec.flags().contains("may_replicate");
+    }
+
+    @Override
+    public boolean collects(Command command) {
+        return channels.collects(command);
+    }
+
+    @Override
+    public boolean mustWaitForStartup(Command command) {
+        return home.mustWaitForStartup(command);
+    }
+
+    @Override
+    public boolean servesWhileFull(Command command) {
+        return context.commands().servesWhileFull(command);
+    }
+
+    @Override
+    public @Nullable String refusal(Command command) {
+        return resolver.resolve(command, principal, () -> collects(command)).refusal();
+    }
+
+    /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */
+    public boolean mayRun(Command command) {
+        ConnectionPrincipal user = principal;
+        return user == null || user.mayRun(resolver.lookUp(command).spec(), command);
+    }
+
+    // ---- the login
+
+    /** Whether the client has all permissions without a login. */
+    public boolean isTrusted() {
+        return principal == null;
+    }
+
+    @Override
+    public @Nullable String login(@Nullable String user, byte[] password) {
+        ConnectionPrincipal before = principal;
+        if (before == null) {
+            return null;
+        }
+        ConnectionPrincipal.LoginResult result = before.logIn(user == null ? null : Latin1Strings.of(user), password);
+        if (result.error() == null) {
+            setPrincipal(result.principal());
+        }
+        if (result.delayNanos() > 0) {
+            channels.pause(result.delayNanos());
+        }
+        return result.error();
+    }
+
+    private void setPrincipal(ConnectionPrincipal user) {
+        principal = user;
+        settings = settings.withLogin(user.login());
+    }
+
+    @Override
+    public boolean isLoggedIn() {
+        ConnectionPrincipal user = principal;
+        return user == null || user.isAuthenticated();
+    }
+
+    @Override
+    public String user() {
+        ConnectionPrincipal user = principal;
+        return user == null ? AclUser.DEFAULT : user.displayName();
+    }
+
+    @Override
+    public boolean hasUser(String name) {
+        return context.authenticator().user(Latin1Strings.of(name)) != null;
+    }
+
+    @Override
+    public void recheckPermissions() {
+        ConnectionPrincipal user = principal;
+        if (user != null && (user.hasLostGroup(selectedGroup) || !home.isPermittedFor(user))) {
+            home.replies().abort();
+        }
+    }
+
+    @Override
+    public boolean disconnectIfUserIs(String name) {
+        ConnectionPrincipal user = principal;
+        boolean hasUser = user != null && user.name().equals(Latin1Strings.of(name));
+        if (hasUser) {
+            home.replies().abort();
+        }
+        return hasUser;
+    }
+
+    // ---- the settings
+
+    @Override
+    public boolean select(int database) {
+        ClientChannels current = channelsFor(null);
+        if (database != 0 && current.usesShards()) {
+            throw new CommandException("ERR SELECT is not allowed in cluster mode");
+        }
+        Machine machine = current.machine();
+        boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
+        if (exists) {
+            settings = settings.withDatabase(database);
+        }
+        return exists;
+    }
+
+    @Override
+    public int database() {
+        return settings.database();
+    }
+
+    @Override
+    public void noTouch(boolean isOn) {
+        settings = settings.withNoTouch(isOn);
+    }
+
+    @Override
+    public void setCacheable(boolean isCacheable) {
+        if (settings.isCacheable() != isCacheable) {
+            settings = settings.withCacheable(isCacheable);
+        }
+    }
+
+    @Override
+    public boolean track(@Nullable TrackingOptions options) {
+        ClientChannels current = channelsFor(null);
+        Machine machine = current.machine();
+        if (options != null && (machine == null || !machine.reportsKeys())) {
+            current.answer(channel -> channel.error(NO_TRACKING_ERROR), settings());
+            return false;
+        }
+        settings = settings.withTracking(options);
+        current.track(settings());
+        return true;
+    }
+
+    @Override
+    public void reset() {
+        settings = ConnectionSettings.INITIAL;
+        ConnectionPrincipal user = principal;
+        if (user != null) {
+            setPrincipal(user.loggedOut());
+        }
+        channels.reset(settings());
+    }
+
+    // ---- statistics
+
+    @Override
+    public void handled(Command command, long nanos, @Nullable String error) {
+        home.calls().handledByTransport(resolver.lookUp(command), nanos, error, database());
+    }
+
+    /** Counts an error reply by its code. Thread-safe. */
+    @Override
+    public void sentError(String code) {
+        context.counters().errors.add(code);
+    }
+
+    @Override
+    public String redisVersion() {
+        return home.redisVersion();
+    }
+
+    @Override
+    public SessionDetails details() {
+        return home.details(settings.isNoTouch());
+    }
+
+    @Override
+    public boolean isBusy() {
+        return channels.isBusy();
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return channels.isBlocked();
+    }
+
+    @Override
+    public boolean listens() {
+        return channels.listens();
+    }
+
+    @Override
+    public boolean isSubscribed() {
+        return channels.isSubscribed();
+    }
+
+    /** Returns the highest log index that a reply to this client has reflected. Thread-safe. */
+    public long highestIndexShown() {
+        return channels.highestIndexShown();
+    }
+
+    @Override
+    public long heldBytes() {
+        return home.heldBytes();
+    }
+
+    @Override
+    public long recomputeHeldBytes() {
+        return home.recomputeHeldBytes();
+    }
+
+    // ---- the connection
+
+    @Override
+    public void flush() {
+        context.counters().commands.add(unflushedCommands);
+        unflushedCommands = 0;
+        channels.flush();
+    }
+
+    @Override
+    public void writable() {
+        channels.writable();
+    }
+
+    @Override
+    public void inputEnded() {
+        channels.inputEnded();
+    }
+
+    @Override
+    public void closed() {
+        context.connections().unregister(this);
+        channels.closed();
+    }
+
+    @Override
+    public String toString() {
+        return connection.remote();
+    }
+}

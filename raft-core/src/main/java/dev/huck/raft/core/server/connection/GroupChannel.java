@@ -1,0 +1,599 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.SessionDetails;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.engine.ForwardedClient;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.server.acl.AclScope;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
+import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's commands in one group on this node. Passes each command to a built-in handler or to the state machine, and
+ * queues the replies in order. Connection's thread only, unless stated otherwise.
+ */
+public final class GroupChannel implements ClientChannels, ForwardedClient, ConnectionRegistry.RegisteredClient {
+    private final ClientConnection connection;
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final ConnectionBackpressure backpressure;
+    private final ReplyQueue replies;
+    private final CommandResolver resolver;
+    private final ConnectionCallerIdentity caller;
+    private final CommandPipeline pipeline;
+    private final ChannelSubscriptions subscriptions;
+    private final MachineCommandQueuer queuer;
+    private final ClientCallObserver calls;
+    private final boolean isExternal;
+
+    /**
+     * Opens a channel.
+     *
+     * @param term for a follower's client, the only term in which its commands may be executed on this node; otherwise 0
+     * @param principal a user of the client's connection; null to grant all permissions
+     */
+    GroupChannel(
+            ClientConnection connection,
+            SharedConnectionContext context,
+            StateMachineRunner runner,
+            ClientKind kind,
+            long term,
+            @Nullable ConnectionPrincipal principal) {
+        this.connection = connection;
+        this.context = context;
+        this.runner = runner;
+        this.backpressure = new ConnectionBackpressure(connection, context.budget());
+        this.replies = new ReplyQueue(
+                connection, backpressure, context.counters().numbers.incrementAndGet(), term);
+        this.resolver = new CommandResolver(context);
+        this.pipeline = new CommandPipeline(
+                connection, context.replicator(), runner, backpressure, replies, context.metrics(), context.clock());
+        this.subscriptions = new ChannelSubscriptions(context.pubSub(), context.budget(), runner, replies, pipeline);
+        this.caller = new ConnectionCallerIdentity(
+                connection, replies, runner, context, context.group().name(), principal);
+        this.queuer = new MachineCommandQueuer(connection, context, runner, replies, pipeline, caller, subscriptions);
+        this.calls = new ClientCallObserver(
+                context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
+        this.isExternal = kind == ClientKind.EXTERNAL;
+        if (isExternal) {
+            replies.waitForLeaders();
+            context.counters().connected.incrementAndGet();
+            context.counters().connections.increment();
+        }
+    }
+
+    /**
+     * Opens a further channel of a client whose session is on this or another node.
+     *
+     * @param isTrusted whether the client has all permissions
+     * @param seenIndex the highest log index that the client's earlier replies from this group have reflected
+     */
+    public static GroupChannel open(
+            ClientConnection connection,
+            SharedConnectionContext context,
+            StateMachineRunner runner,
+            boolean isTrusted,
+            long seenIndex) {
+        ConnectionPrincipal principal =
+                isTrusted ? null : context.newPrincipal(connection.remote(), connection::description);
+        GroupChannel channel = new GroupChannel(connection, context, runner, ClientKind.EXTERNAL, 0, principal);
+        channel.replies.highestIndexShown = seenIndex;
+        if (principal != null) {
+            context.connections().register(channel);
+        }
+        return channel;
+    }
+
+    // ---- commands
+
+    /** Makes the settings apply to the following commands, and returns this channel. */
+    public GroupChannel using(ConnectionSettings settings) {
+        caller.use(settings);
+        return this;
+    }
+
+    /** Looks a command up, and checks the permissions of the client's user. */
+    public ResolvedCommand resolve(Command command) {
+        return resolver.resolve(command, caller.principal(), () -> collects(command));
+    }
+
+    @Override
+    public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
+        if (!pipeline.isClosed()) {
+            using(settings).submit(resolve(command), options);
+        }
+    }
+
+    @Override
+    public void submit(Command command, ReadOptions options) {
+        context.counters().commands.increment();
+        submit(command, options, ConnectionSettings.INITIAL);
+    }
+
+    /** Submits a command that the client's router has resolved, and whose memory that router has reserved. */
+    public void submitReserved(ResolvedCommand resolved, ReadOptions options) {
+        if (!pipeline.isClosed()) {
+            pipeline.setReserved(true);
+            submit(resolved, options);
+            pipeline.setReserved(false);
+        }
+    }
+
+    private void submit(ResolvedCommand resolved, ReadOptions options) {
+        Command command = resolved.command();
+        CommandLookup lookup = resolved.lookup();
+        String refusal = resolved.refusal();
+        pipeline.countAs(isExternal ? calls.counterOf(resolved) : null);
+        if (mustWaitForStartup(command)) {
+            error(StateMachineRunner.STARTING_ERROR);
+        } else if (refusal != null) {
+            refuse(command, lookup, refusal);
+        } else {
+            if (isExternal) {
+                calls.monitor(resolved, caller.settings().database());
+            }
+            if (mayBeSubscribedInResp2() && subscriptions.staysSubscribed() && !lookup.hasFlag("while_subscribed")) {
+                error("ERR Can't execute '" + command.name()
+                        + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
+                        + " RESET are allowed in this context");
+            } else if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(resolved)) {
+                queuer.route(command, options);
+            }
+        }
+        pipeline.countAs(null);
+    }
+
+    /** Handles a state machine's command that stands for a {@code RAFT GROUP} command; returns false for any other. */
+    private boolean submitAsGroupCommand(ResolvedCommand resolved) {
+        Command command = resolved.command();
+        UnaryOperator<Command> translation = context.commands().groupCommand(command.name());
+        if (translation == null) {
+            return false;
+        }
+        try {
+            CommandSpec spec = resolved.spec();
+            if (spec != null) {
+                spec.accept(command);
+            }
+            return context.commands().submit(this, translation.apply(command));
+        } catch (RuntimeException e) {
+            error(ApplicationErrors.inRouting(command, e));
+            return true;
+        }
+    }
+
+    /**
+     * Handles a command of the node or its transport. The state machine gets the command instead if it queues the command in this
+     * connection's transaction.
+     *
+     * @return false if the command was not handled
+     */
+    private boolean submitToNode(Command command, CommandLookup lookup, ReadOptions options) {
+        try {
+            if (caller.attachment() != null && isQueuedByMachine(command, lookup)) {
+                queuer.route(command, options);
+                return true;
+            }
+        } catch (CommandException e) {
+            error(ApplicationErrors.message(e));
+            return true;
+        }
+        return lookup.isBuiltIn() && context.commands().submit(this, command);
+    }
+
+    @Override
+    public boolean collects(Command command) {
+        try {
+            return caller.attachment() != null
+                    && isQueuedByMachine(command, context.commands().lookUp(command));
+        } catch (CommandException e) {
+            return true;
+        }
+    }
+
+    private boolean isQueuedByMachine(Command command, CommandLookup lookup) {
+        return !lookup.hasFlag("never_queued") && context.machine().takes(caller, command);
+    }
+
+    private void refuse(Command command, CommandLookup lookup, String refusal) {
+        context.machine().refused(caller);
+        if (!lookup.isFound()) {
+            boolean isDeclared = context.machine().commands().contains(command.name());
+            if (!isDeclared && caller.isLoggedIn() && !queuer.isRecognized(command)) {
+                error(ApplicationErrors.message(CommandException.unknown(command)));
+                return;
+            }
+        }
+        error(refusal);
+    }
+
+    /** Whether the state machine recognizes a command when it routes the command. */
+    boolean isRecognized(Command command) {
+        return queuer.isRecognized(command);
+    }
+
+    /** Returns the name of the group that a command selects, also in the state machine's own words; otherwise null. */
+    public @Nullable String groupSelectedBy(Command command) {
+        Command meant = Objects.requireNonNullElse(resolver.asGroupCommand(command), command);
+        boolean selects =
+                meant.count() == 3 && meant.name().equals("raft") && meant.is(0, "group") && meant.is(1, "use");
+        return selects ? meant.string(2) : null;
+    }
+
+    /** {@code PING} waits too, because tools take its reply as the sign that the node has started. */
+    boolean mustWaitForStartup(Command command) {
+        return runner.isStarting()
+                && switch (command.name()) {
+                    case "info", "auth", "hello", "select", "quit" -> false;
+                    case "client" -> command.count() == 0 || !(command.is(0, "setname") || command.is(0, "setinfo"));
+                    case "raft" -> command.count() == 0 || !command.is(0, "ready");
+                    default -> true;
+                };
+    }
+
+    /**
+     * Submits a session command, which wraps a state machine command for exactly-once execution.
+     *
+     * @param command a command with a valid session tag
+     * @throws CommandException if the wrapped command is a built-in command
+     */
+    public void submitInSession(Command command) {
+        Command carried = SessionTag.carried(command);
+        Command meant = resolver.asGroupCommand(carried);
+        if (meant != null && changesNothing(meant)) {
+            context.commands().submit(this, meant);
+            return;
+        }
+        if (meant != null || context.commands().lookUp(carried).isBuiltIn()) {
+            throw new CommandException(
+                    "ERR this command is answered by the node itself: send it outside of the session");
+        }
+        pipeline.countAs(isExternal ? calls.counterOfCarried(carried) : null);
+        queuer.routeInSession(carried, command);
+    }
+
+    /** Whether a {@code RAFT GROUP} command changes neither a group nor the connection's choice of a group. */
+    private boolean changesNothing(Command groupCommand) {
+        CommandSpec spec = context.commands().lookUp(groupCommand).spec();
+        AclScope scope = AclScope.of(spec, groupCommand, null);
+        return !scope.needsAllGroups()
+                && (scope.group() == null || caller.group().equals(scope.group()));
+    }
+
+    @Override
+    public void submitRouted(Command command, @Nullable CommandOrigin origin, long rank) {
+        if (!pipeline.isClosed()) {
+            context.counters().commands.increment();
+            queuer.writeRouted(command, origin, rank);
+        }
+    }
+
+    /** Submits an internal command that is written to the log. */
+    public void write(Command command) {
+        queuer.write(command);
+    }
+
+    /**
+     * Submits the command that a preparation has produced; this channel exists only for that command. The command goes
+     * straight to the state machine, because the client's permissions for built-in commands were not checked.
+     *
+     * @param depth the number of earlier preparations that led to this preparation
+     */
+    void submitPrepared(Command command, ReadOptions options, int depth) {
+        replies.preparationDepth = depth + 1;
+        queuer.route(command, options);
+    }
+
+    // ---- replies
+
+    @Override
+    public void answer(Consumer<GroupChannel> operation, ConnectionSettings settings) {
+        if (!pipeline.isClosed()) {
+            operation.accept(using(settings));
+        }
+    }
+
+    @Override
+    public void reply(Consumer<ReplySink> respond, ConnectionSettings settings) {
+        using(settings).reply(respond);
+    }
+
+    /** Queues a reply that needs no memory, after the replies to earlier commands. */
+    public void reply(Consumer<ReplySink> respond) {
+        pipeline.reply(respond);
+    }
+
+    /** Queues a reply that any thread may write, after the replies to earlier commands. */
+    public void answer(Consumer<? super Reply> respond, Command command) {
+        pipeline.answer(respond, command);
+    }
+
+    /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */
+    public void answerOnMachineThread(Consumer<? super Reply> respond, Command command) {
+        pipeline.enqueue(
+                QueuedClientCommand.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
+    }
+
+    /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
+    public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
+        pipeline.enqueue(QueuedClientCommand.deferred(replies, starter), command);
+    }
+
+    /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
+    public void closeThenRun(Runnable task, Command command) {
+        answerLater(
+                () -> {
+                    replies.flushReplies();
+                    replies.abort();
+                    task.run();
+                    return new CompletableFuture<>();
+                },
+                command);
+    }
+
+    /** Queues an error reply, after the replies to earlier commands. */
+    public void error(String message) {
+        pipeline.error(message);
+    }
+
+    @Override
+    public void pause(long nanos) {
+        pipeline.pause(nanos);
+    }
+
+    // ---- subscriptions and tracking
+
+    /**
+     * Queues a command that changes the client's subscriptions. The task makes the change, whose confirmations are sent
+     * once the cluster counts the change. The client's later commands wait until then.
+     */
+    public void changeSubscriptions(Consumer<ClientSubscriptions> task, Command command) {
+        if (SingleReplyConnection.includes(connection)) {
+            error("ERR '" + command.name() + "' needs a connection to the node's port");
+        } else {
+            subscriptions.change(task, command);
+        }
+    }
+
+    @Override
+    public void track(ConnectionSettings settings) {
+        using(settings).track(settings.tracking());
+    }
+
+    /** Turns tracking on, or off for null, and replies. */
+    public void track(@Nullable TrackingOptions options) {
+        subscriptions.track(options, key -> {
+            ConnectionPrincipal user = caller.principal();
+            return user == null || user.mayReadKey(key);
+        });
+    }
+
+    @Override
+    public void reset(ConnectionSettings settings) {
+        using(settings).caller.attach(null);
+        subscriptions.reset();
+    }
+
+    @Override
+    public boolean listens() {
+        return subscriptions.listens();
+    }
+
+    /**
+     * Whether the client uses RESP2 and may be subscribed, so that it can't tell replies from pub/sub messages.
+     * {@link #isSubscribed} gives the exact answer once the earlier commands have run.
+     */
+    public boolean mayBeSubscribedInResp2() {
+        return listens() && caller.settings().protocol() < 3;
+    }
+
+    @Override
+    public boolean isSubscribed() {
+        return replies.subscribes();
+    }
+
+    /** Whether the client has a transaction or a subscription, which would be lost with this channel. Thread-safe. */
+    public boolean hasConnectionState() {
+        return caller.hasAttachment()
+                || isSubscribed()
+                || subscriptions.counts().monitors();
+    }
+
+    // ---- the client
+
+    /** Returns the state machine's view of the client. */
+    public ConnectionCallerIdentity caller() {
+        return caller;
+    }
+
+    /** Returns the counters of the client's commands. */
+    public ClientCallObserver calls() {
+        return calls;
+    }
+
+    @Override
+    public void recheckPermissions() {
+        ConnectionPrincipal user = caller.principal();
+        if (user != null && !isPermittedFor(user)) {
+            replies.abort();
+        }
+    }
+
+    /** Whether the user still exists, and may keep this channel's subscriptions. State machine thread only. */
+    boolean isPermittedFor(ConnectionPrincipal user) {
+        return !user.isUserDeleted() && subscriptions.arePermittedFor(user);
+    }
+
+    @Override
+    public SessionDetails details() {
+        return details(caller.isNoTouch());
+    }
+
+    SessionDetails details(boolean isNoTouch) {
+        ClientSubscriptions.Counts counts = subscriptions.counts();
+        Caller.Transaction transaction = caller.transaction();
+        return new SessionDetails(
+                counts.channels(),
+                counts.patterns(),
+                counts.shardChannels(),
+                counts.monitors(),
+                isNoTouch,
+                transaction == null ? -1 : transaction.queuedCommands(),
+                transaction == null ? 0 : transaction.watchedKeys(),
+                caller.attachmentBytes(),
+                heldBytes());
+    }
+
+    /** Whether the client has connected to the port that speaks Redis Cluster. Thread-safe. */
+    public boolean isOnClusterPort() {
+        return connection.isOnClusterPort();
+    }
+
+    /** Returns the Redis version that matches the commands that the cluster has enabled. Thread-safe. */
+    public String redisVersion() {
+        return context.machine().redisVersion(runner.versionInUse());
+    }
+
+    @Override
+    public Machine machine() {
+        return context.machine();
+    }
+
+    /** Returns the memory of this channel's commands and buffered replies, in bytes. Thread-safe. */
+    long heldBytes() {
+        return backpressure.reservedBytes();
+    }
+
+    long recomputeHeldBytes() {
+        return pipeline.recomputeHeldBytes();
+    }
+
+    @Override
+    public boolean isBusy() {
+        return heldBytes() > 0;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return pipeline.isIdle();
+    }
+
+    @Override
+    public long highestIndexShown() {
+        return replies.publishedIndex();
+    }
+
+    // ---- blocked commands
+
+    @Override
+    public boolean isBlocked() {
+        return replies.blockedCommand != null || replies.blockedAtLeader != null;
+    }
+
+    @Override
+    public CompletionStage<Boolean> unblock(boolean withError) {
+        CommandPosition waiting = replies.blockedCommandAnywhere();
+        return waiting == null
+                ? CompletableFuture.completedFuture(false)
+                : runner.write(InternalLogCommands.unblock(waiting, withError))
+                        .thenApply(result -> result.equals(new Result.Int(1)));
+    }
+
+    /**
+     * Cancels the client's blocked command, so that it does not pop elements that are pushed after the client has left.
+     * The connection's thread submits the cancellation, because the state machine thread would submit it later than
+     * other clients' pushes.
+     */
+    private void cancelBlockedCommand() {
+        CommandPosition waiting = replies.blockedCommand;
+        if (waiting != null && !waiting.equals(replies.blockedWhenClientLeft)) {
+            replies.blockedWhenClientLeft = waiting;
+            runner.cancel(waiting);
+        }
+        QueuedClientCommand forwarded = replies.blockedAtLeader;
+        if (forwarded != null) {
+            context.replicator().onClientLeft(forwarded);
+        }
+    }
+
+    // ---- the connection
+
+    @Override
+    public void flush() {
+        pipeline.flush();
+    }
+
+    @Override
+    public void writable() {
+        if (!backpressure.isIdle()) {
+            runner.wake(replies);
+        }
+    }
+
+    @Override
+    public void inputEnded() {
+        replies.endInput();
+        cancelBlockedCommand();
+        runner.wake(replies); // A command of this client may be blocked already.
+    }
+
+    @Override
+    public void closed() {
+        if (!replies.isClosed()) {
+            pipeline.close();
+            caller.attach(null);
+            cancelBlockedCommand();
+            context.connections().unregister(this);
+            runner.execute(subscriptions::unsubscribe);
+            if (isExternal) {
+                context.counters().connected.decrementAndGet();
+            }
+            runner.wake(replies);
+        }
+    }
+
+    /** Returns the part of the connection that belongs to the state machine thread. */
+    public ReplyQueue replies() {
+        return replies;
+    }
+
+    /** Returns the objects that all connections of the node share. */
+    public SharedConnectionContext context() {
+        return context;
+    }
+
+    /** Returns the runner of the state machine thread. */
+    public StateMachineRunner runner() {
+        return runner;
+    }
+
+    @Override
+    public String toString() {
+        return connection.remote();
+    }
+}
