@@ -3,7 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.offline.BackupSource;
+import dev.huck.raft.core.backup.BackupSource;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;

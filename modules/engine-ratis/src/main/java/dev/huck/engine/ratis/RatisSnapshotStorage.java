@@ -2,8 +2,8 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.offline.ReadOnlyDisk;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;

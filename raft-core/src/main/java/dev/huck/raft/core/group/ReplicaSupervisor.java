@@ -232,7 +232,7 @@ final class ReplicaSupervisor {
         try {
             folders.deleteRestoredBackups();
         } catch (IOException e) {
-            failNode(new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e));
+            failNode(IoErrors.storageFailed(e));
         }
     }
 

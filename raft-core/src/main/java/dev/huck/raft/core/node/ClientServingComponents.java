@@ -5,7 +5,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
@@ -16,14 +15,15 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.backup.BackupSetWriter;
+import dev.huck.raft.core.backup.Backups;
+import dev.huck.raft.core.backup.RestoreInput;
+import dev.huck.raft.core.backup.ScheduledBackups;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDigestChannel;
-import dev.huck.raft.core.node.backup.Backups;
-import dev.huck.raft.core.node.backup.ScheduledBackups;
-import dev.huck.raft.core.offline.RestoreInput;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
@@ -188,6 +188,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                     new StartingClusterAdmin(NodeStatusReports.startupStatus("", 0, Role.FOLLOWER), host),
                     new ClientCounters(environment.nanoTime(), Map::of),
                     SnapshotStore.open(environment.disk(), options.snapshotsKept()),
+                    new BackupSetWriter(host),
                     () -> {
                         throw new IllegalStateException("a replay has no clients");
                     },
@@ -197,7 +198,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
             commands.check(machine);
             return command -> commands.lookUp(command).spec();
         } catch (IOException e) {
-            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+            throw IoErrors.storageFailed(e);
         } finally {
             host.stopThreads();
         }
@@ -241,6 +242,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 cluster,
                 counters,
                 snapshots,
+                new BackupSetWriter(host),
                 this::client,
                 shutdown,
                 host.transport().commands(),

@@ -9,6 +9,7 @@ import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.backup.BackupRestorer;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.engine.ClusterAdmin;
@@ -17,7 +18,6 @@ import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.offline.BackupRestorer;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -130,7 +130,7 @@ public final class RaftNode extends AbstractNode {
             return node;
         } catch (IOException e) {
             opened.close();
-            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+            throw IoErrors.storageFailed(e);
         } catch (RuntimeException | Error e) {
             opened.close();
             throw e;

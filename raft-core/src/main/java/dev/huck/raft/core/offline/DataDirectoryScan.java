@@ -10,6 +10,7 @@ import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.CorruptSalvagedTailException;
 import dev.huck.raft.core.platform.storage.NodeFile;
@@ -314,7 +315,7 @@ final class DataDirectoryScan {
                 directory,
                 Optional.ofNullable(record).map(DataDirectoryScan::identity),
                 Optional.ofNullable(backend).map(this::log),
-                snapshots.stream().map(DataDirectoryScan::describe).toList(),
+                snapshots.stream().map(SnapshotInfo::describe).toList(),
                 configuration.describe(0),
                 configuration.members().stream()
                         .map(member -> member.describe(OptionalLong.empty()))
@@ -341,14 +342,5 @@ final class DataDirectoryScan {
         Optional<Instant> time = entries == 0 ? Optional.empty() : Optional.of(LoggedEntryDecoder.time(lastStamp));
         return new DirectoryInfo.Log(
                 name, check.first(), check.last(), check.term(), time, bytes, endBeforeDamage.index());
-    }
-
-    static DirectoryInfo.SnapshotFile describe(SnapshotInfo info) {
-        return new DirectoryInfo.SnapshotFile(
-                info.name(),
-                info.position().index(),
-                info.position().term(),
-                LoggedEntryDecoder.time(info.stamp()),
-                info.length());
     }
 }

@@ -10,14 +10,16 @@ import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.platform.archive.ArchiveFolder;
-import dev.huck.raft.core.platform.archive.BackupSet;
+import dev.huck.raft.core.backup.BackupFolders;
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.DirectoryLock;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
+import dev.huck.raft.core.platform.storage.GroupedDirectory;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.ReplicaFile;
@@ -27,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -46,26 +47,17 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         this.lock = lock;
     }
 
-    /**
-     * Opens a node's directory, or a backup file.
-     *
-     * @param directory the node's own, or a snapshot file
-     * @return the opened directory, which no node can use until it is closed
-     * @throws HuckException.StartFailed if it is not a node's directory, or in use
-     */
+    /** Opens a node's directory, which no node can use until it is closed, or a backup file, or a folder of backups. */
     public static NodeDirectory open(Path directory) {
         try {
             if (Files.isRegularFile(directory)) {
-                return new OfflineBackupInspector(directory);
+                return BackupFolders.openFile(directory);
             }
             Path real = directory.toRealPath();
             if (!isNodeDirectory(real)) {
-                if (new BackupSet(real).exists()) {
-                    return BackupFolders.open(new BackupSet(real));
-                }
-                Optional<ArchiveFolder> archive = Files.isDirectory(real) ? ArchiveFolder.find(real) : Optional.empty();
-                if (archive.isPresent()) {
-                    return BackupFolders.open(archive.get());
+                NodeDirectory backups = BackupFolders.open(real);
+                if (backups != null) {
+                    return backups;
                 }
                 Path above = real.getParent();
                 boolean within = above != null && isNodeDirectory(above);
@@ -83,7 +75,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             NodeDirectory home = new OfflineNodeDirectory(real, DirectoryLock.forReading(real));
             return groups.isEmpty() ? home : new GroupedDirectory(home, groups, List::of);
         } catch (IOException e) {
-            throw new HuckException.StartFailed("ERR " + IoErrors.describe(e), e);
+            throw IoErrors.startFailed(e);
         }
     }
 
@@ -121,7 +113,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             return (copies != null && copies.hasGroups())
                     || Files.isDirectory(directory.resolve(ReplicaIdentity.PARENT_FOLDER));
         } catch (IOException e) {
-            throw unreadable(e);
+            throw IoErrors.startFailed(e);
         }
     }
 
@@ -131,7 +123,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             ReplicaIdentity identity = ReplicaFile.read(disk);
             return identity != null && directory.endsWith(Path.of(ReplicaIdentity.PARENT_FOLDER, identity.folder()));
         } catch (IOException e) {
-            throw unreadable(e);
+            throw IoErrors.startFailed(e);
         }
     }
 
@@ -148,7 +140,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
             }
             return null;
         } catch (IOException e) {
-            throw unreadable(e);
+            throw IoErrors.startFailed(e);
         }
     }
 
@@ -184,13 +176,8 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         try {
             return DataDirectoryScan.scan(disk, this::copyOfLog, damages);
         } catch (IOException e) {
-            throw unreadable(e);
+            throw IoErrors.startFailed(e);
         }
-    }
-
-    /** Wraps an I/O error that is not damage: the directory's state is unknown, and nothing was changed. */
-    private static HuckException unreadable(IOException e) {
-        return new HuckException.StartFailed("ERR " + IoErrors.describe(e), e);
     }
 
     @Override
@@ -219,7 +206,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
                 }
             });
         } catch (IOException e) {
-            throw unreadable(e);
+            throw IoErrors.startFailed(e);
         }
     }
 
@@ -275,7 +262,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         try (ProductionEnvironment environment = new ProductionEnvironment(options, cause -> {})) {
             return work.run(environment);
         } catch (IOException e) {
-            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+            throw IoErrors.storageFailed(e);
         }
     }
 

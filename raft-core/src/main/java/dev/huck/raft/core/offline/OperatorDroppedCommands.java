@@ -5,7 +5,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.SessionTag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +18,6 @@ import java.util.List;
  * @param last the end of the log
  */
 record OperatorDroppedCommands(long index, int ordinal, long last) {
-    /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
-    static final Command NO_OP = Command.of(SessionTag.ENGINE, "dropped");
-
     /**
      * Finds the first command to drop in the log.
      *
@@ -69,7 +65,9 @@ record OperatorDroppedCommands(long index, int ordinal, long last) {
         List<LogEntry> shortened = new ArrayList<>();
         log.read(index, entry -> {
             shortened.add(new LogEntry(
-                    index, entry.term(), LogEntryCodec.replaceLastCommands(entry.payload(), ordinal, NO_OP)));
+                    index,
+                    entry.term(),
+                    LogEntryCodec.replaceLastCommands(entry.payload(), ordinal, LogEntryCodec.DROPPED)));
             return false;
         });
         log.truncateSuffix(index);

@@ -33,24 +33,35 @@ class CorePackageLayersTest {
             "engine", Set.of("model"),
             "server", Set.of("model", "platform", "engine"),
             "replica", Set.of("model", "platform", "consensus", "engine"),
-            "offline", Set.of("model", "platform", "consensus", "server", "replica"),
-            "group", Set.of("model", "platform", "engine", "server", "replica"),
-            "node", Set.of("model", "group", "platform", "consensus", "engine", "server", "replica", "offline"));
+            "backup", Set.of("model", "platform", "engine", "server"),
+            "offline", Set.of("model", "platform", "consensus", "server", "replica", "backup"),
+            "group", Set.of("model", "platform", "engine", "server", "replica", "backup"),
+            "node",
+                    Set.of(
+                            "model",
+                            "group",
+                            "platform",
+                            "consensus",
+                            "engine",
+                            "server",
+                            "replica",
+                            "backup",
+                            "offline"));
 
     /** All packages that contain classes, from the bottom to the top. */
     private static final List<String> ORDER = List.of(
             """
             model.cluster model.entry model.group model.message
-            platform.logging platform.env platform.storage platform.memory platform.jvm platform.archive
+            platform.logging platform.env platform.storage platform.memory platform.jvm
             consensus consensus.invariant
             engine engine.reply
             server.acl server.catalog server.session server.program server.machine server.divergence server.queue server.pubsub
             server.blocking server.forwarding server.apply server.connection server.command
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
             replica.proposal replica.blocking replica.forwarding replica.loop
-            offline
+            backup offline
             group.env group.connection group.relay group.routing group.placement group
-            node.backup node"""
+            node"""
                     .split("\\s+"));
 
     private static final Set<Reference> references = new HashSet<>();

@@ -37,7 +37,7 @@ class NoThreadBlockingCallsTest {
             "LargeStackThread.java",
             "LeaderTaskRunner.java",
             "LeaderTasks.java",
-            "GroupBackupCommand.java",
+            "BackupSetWriter.java",
             "ScheduledBackups.java",
             "BackupWriter.java");
 

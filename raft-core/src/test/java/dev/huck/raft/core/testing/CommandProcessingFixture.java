@@ -14,6 +14,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
@@ -149,6 +150,7 @@ public final class CommandProcessingFixture {
                 loop,
                 counters,
                 snapshots,
+                new BackupSetWriter(host),
                 this::client,
                 () -> loop.calls.add("shutdown"),
                 transports,

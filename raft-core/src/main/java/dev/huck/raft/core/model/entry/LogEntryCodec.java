@@ -28,6 +28,9 @@ public final class LogEntryCodec {
 
     private static final int HEADER = 17;
 
+    /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
+    public static final Command DROPPED = Command.of(SessionTag.ENGINE, "dropped");
+
     private LogEntryCodec() {}
 
     /** Whether a log that ends at {@code one} is more up to date than one that ends at {@code other} (Raft §5.4.1). */

@@ -1,6 +1,8 @@
 package dev.huck.raft.core.platform.jvm;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogDirectory;
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -9,6 +11,16 @@ import java.nio.file.Path;
 /** Turns I/O errors into readable messages. The JDK's own messages often consist of the file name alone. */
 public final class IoErrors {
     private IoErrors() {}
+
+    /** Returns the error for files that could not be opened or read, so that nothing was changed. */
+    public static HuckException startFailed(IOException cause) {
+        return new HuckException.StartFailed("ERR " + describe(cause), cause);
+    }
+
+    /** Returns the error for a node's own storage. */
+    public static HuckException storageFailed(IOException cause) {
+        return new HuckException.StorageFailed("ERR " + describe(cause), cause);
+    }
 
     /** Says what happened to which file and, if known, what to do about it. */
     public static String describe(Throwable cause) {

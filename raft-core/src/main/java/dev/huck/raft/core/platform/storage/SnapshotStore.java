@@ -1,8 +1,10 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
@@ -111,7 +113,13 @@ public final class SnapshotStore implements AutoCloseable {
             long length,
             String name,
             long digest,
-            boolean isMarker) {}
+            boolean isMarker) {
+
+        public DirectoryInfo.SnapshotFile describe() {
+            return new DirectoryInfo.SnapshotFile(
+                    name, position.index(), position.term(), LoggedEntryDecoder.time(stamp), length);
+        }
+    }
 
     /**
      * A chunk of a published snapshot.

@@ -84,10 +84,6 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     /**
      * Builds the table of built-in commands.
      *
-     * @param host the resources shared by the whole process
-     * @param cluster gives access to the node's status and its cluster
-     * @param counters the statistics of client connections
-     * @param snapshots the state machine's snapshot files
      * @param clients opens a client of this node
      * @param shutdown starts the node's shutdown without waiting for it
      * @param transportCommands commands that the transport answers itself
@@ -98,6 +94,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
             ClusterAdmin cluster,
             ClientCounters counters,
             SnapshotStore snapshots,
+            GroupBackupCommand.Writer backups,
             Supplier<Client> clients,
             Runnable shutdown,
             Collection<CommandSpec> transportCommands,
@@ -157,7 +154,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         ReadinessCheck.declare(cluster, table);
         new UhahaClusterCommands(cluster).declare(table);
         saving.declare(table);
-        new GroupBackupCommand(options, host.budget().limit() / 4).declare(table);
+        GroupBackupCommand.declare(backups, table);
         table.group("server");
         saving.declareSave(table);
         this.commands = table.build();

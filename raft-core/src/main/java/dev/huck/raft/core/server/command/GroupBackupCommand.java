@@ -1,56 +1,22 @@
 package dev.huck.raft.core.server.command;
 
 import dev.huck.raft.api.Arity;
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Result;
-import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.model.group.GroupRecord;
-import dev.huck.raft.core.platform.archive.ArchiveFiles;
-import dev.huck.raft.core.platform.archive.BackupSet;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
-import dev.huck.raft.core.platform.jvm.IoErrors;
-import dev.huck.raft.core.platform.storage.BackupFile;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * {@code RAFT GROUP BACKUP}: writes a {@link BackupSet} on this node. The command reads each group's snapshot as a client does,
- * so it also reaches the groups without a replica here. It has its own thread, for which nothing waits.
- */
-final class GroupBackupCommand {
-    private static final DateTimeFormatter FOLDER_NAME = DateTimeFormatter.ofPattern(
-                    "'manual-'uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
-    private static final long MAX_CHUNK_BYTES = 1 << 20;
+/** {@code RAFT GROUP BACKUP}. */
+public final class GroupBackupCommand {
+    private GroupBackupCommand() {}
 
-    private final Options options;
-    private final long chunkBytes;
-    private final AtomicBoolean isRunning = new AtomicBoolean();
-
-    /** @param maxReadBytes the limit of {@code RAFT SNAPSHOT READ} */
-    GroupBackupCommand(Options options, long maxReadBytes) {
-        this.options = options;
-        this.chunkBytes = Math.max(1, Math.min(MAX_CHUNK_BYTES, maxReadBytes / 2));
+    /** Writes a backup of every group to a new folder, and returns that folder. */
+    public interface Writer {
+        CompletionStage<Path> start(Groups groups);
     }
 
-    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+    static void declare(Writer writer, CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
                 CommandSpec.of("raft|group|backup", Arity.arity(2), "admin")
                         .help(
@@ -58,94 +24,8 @@ final class GroupBackupCommand {
                 (client, command) -> {
                     Groups groups = client.context().group().groups();
                     client.answerLater(
-                            () -> start(groups).thenApply(folder -> reply -> reply.text(folder.toString())), command);
+                            () -> writer.start(groups).thenApply(folder -> reply -> reply.text(folder.toString())),
+                            command);
                 });
-    }
-
-    private CompletionStage<Path> start(Groups groups) {
-        if (!isRunning.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(
-                    new HuckException.Busy("BUSY this node is already writing a backup of all groups"));
-        }
-        Executor ownThread = task -> {
-            Thread thread = new Thread(task, "huck-group-backup");
-            thread.setDaemon(true);
-            thread.start();
-        };
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return write(groups);
-                    } catch (IOException | HuckException e) {
-                        throw new HuckException.Rejected("ERR no backup was written: " + IoErrors.describe(e));
-                    } finally {
-                        isRunning.set(false);
-                    }
-                },
-                ownThread);
-    }
-
-    /** The folder gets its name only when it is complete. */
-    private Path write(Groups groups) throws IOException {
-        Path parent = options.backupDirectory().orElse(null);
-        if (parent == null) {
-            parent = options.directory().resolve("backups");
-            ArchiveFiles.createFolders(parent);
-        } else if (!Files.isDirectory(parent)) {
-            throw new NoSuchFileException(parent.toString()); // Its volume may have been unmounted.
-        }
-        Path folder = parent.resolve(FOLDER_NAME.format(options.clock().instant()));
-        Path temporary = Files.createTempDirectory(parent, "incomplete-");
-        try {
-            try (FileSystemDisk disk = new FileSystemDisk(temporary)) {
-                copyAll(groups, disk);
-            }
-            Files.delete(temporary.resolve("LOCK"));
-            ArchiveFiles.syncParent(new BackupSet(temporary).fileOf(Groups.DEFAULT));
-            Files.move(temporary, folder, StandardCopyOption.ATOMIC_MOVE);
-            ArchiveFiles.syncParent(folder);
-        } finally {
-            ArchiveFiles.deleteFolder(temporary);
-        }
-        return folder.toAbsolutePath().normalize();
-    }
-
-    private void copyAll(Groups groups, Disk disk) throws IOException {
-        for (GroupRecord group : copy(groups, Groups.DEFAULT, disk).groups().values()) {
-            if (!group.isReady()) {
-                continue;
-            }
-            copy(groups, group.name(), disk);
-            if (groups.list().stream().noneMatch(now -> now.id() == group.id())) {
-                throw new IOException("the group '" + group.name() + "' was dropped meanwhile; try again");
-            }
-        }
-    }
-
-    /** Copies and verifies a new snapshot of a group, and returns the groups that it lists. */
-    private GroupDirectory copy(Groups groups, String group, Disk disk) throws IOException {
-        String name = BackupSet.fileName(group);
-        try (Client client = groups.client(group);
-                Disk.File file = disk.open(name)) {
-            List<Result> fields = ((Result.Array) ask(client, group, "snapshot", "now")).elements();
-            String id = fields.get(1).asString();
-            long size = Long.parseLong(fields.get(3).asString());
-            for (long at = 0; at < size; at += chunkBytes) {
-                byte[] bytes = ((Result.Bulk) ask(client, group, "snapshot", "read", id, "range", at, at + chunkBytes))
-                        .bytes();
-                file.write(at, bytes, 0, bytes.length);
-            }
-            file.force();
-            BackupFile.check(file, name);
-            return BackupFile.readGroups(file, name);
-        }
-    }
-
-    private static Result ask(Client client, String group, Object... arguments) throws IOException {
-        Result result = client.send("raft", arguments).toCompletableFuture().join();
-        if (result instanceof Result.Error error) {
-            throw new IOException("the group '" + group + "' has answered: " + error.message());
-        }
-        return result;
     }
 }

@@ -1,0 +1,131 @@
+package dev.huck.raft.core.backup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The backups and log segments of one cluster, as they were listed at one moment. Files with other names are ignored.
+ * A name begins with the cluster's id, so that files of two clusters are never taken for one history.
+ *
+ * @param path the folder
+ * @param backups the full backups, by ascending index
+ * @param segments the log segments of all nodes, by ascending first index
+ */
+record ArchiveFolder(Path path, List<Backup> backups, List<ArchiveSegment> segments) {
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
+
+    /**
+     * A full backup.
+     *
+     * @param index the last entry that the backup covers
+     */
+    record Backup(Path file, long index) {}
+
+    /** Returns the folder of a cluster within the folder that {@code --backup-dir} names. */
+    static Path of(Path root, long cluster) {
+        return root.resolve(String.format(Locale.ROOT, "%016x", cluster));
+    }
+
+    static Path backupFile(Path root, long cluster, long index) {
+        return of(root, cluster).resolve(String.format(Locale.ROOT, "%016x-%019d.backup", cluster, index));
+    }
+
+    /** Returns the segment that the node with the store id {@code writer} begins at an index. */
+    static ArchiveSegment segment(Path root, long cluster, long first, long writer) {
+        String name = String.format(Locale.ROOT, "%016x-%019d-%016x.log", cluster, first, writer);
+        return new ArchiveSegment(of(root, cluster).resolve(name), first, writer);
+    }
+
+    /**
+     * Lists a cluster's folder.
+     *
+     * @throws IOException if the folder can't be read, or has files of several clusters
+     */
+    static ArchiveFolder list(Path path) throws IOException {
+        List<Backup> backups = new ArrayList<>();
+        List<ArchiveSegment> segments = new ArrayList<>();
+        Set<String> clusters = new HashSet<>();
+        for (Path file : sortedFiles(path)) {
+            Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+            if (name.matches()) {
+                clusters.add(name.group(1));
+                long index = Long.parseLong(name.group(2));
+                String writer = name.group(3);
+                if (writer == null) {
+                    backups.add(new Backup(file, index));
+                } else {
+                    segments.add(new ArchiveSegment(file, index, Long.parseUnsignedLong(writer, 16)));
+                }
+            }
+        }
+        if (clusters.size() > 1) {
+            throw new IOException(path + " has files of the clusters " + clusters + ": give each its own folder");
+        }
+        return new ArchiveFolder(path, backups, segments);
+    }
+
+    /**
+     * Finds the archive that an operator means: the folder itself, or its only cluster's folder.
+     *
+     * @return empty if the folder has no archive
+     * @throws IOException if the folder can't be read, or has archives of several clusters
+     */
+    static Optional<ArchiveFolder> find(Path path) throws IOException {
+        ArchiveFolder itself = list(path);
+        if (!itself.isEmpty()) {
+            return Optional.of(itself);
+        }
+        List<ArchiveFolder> found = new ArrayList<>();
+        List<String> descriptions = new ArrayList<>();
+        for (Path child : sortedFiles(path)) {
+            if (String.valueOf(child.getFileName()).matches("[0-9a-f]{16}") && Files.isDirectory(child)) {
+                ArchiveFolder archive = list(child);
+                if (!archive.isEmpty()) {
+                    found.add(archive);
+                    descriptions.add(child + " (last file created " + Files.getLastModifiedTime(child) + ")");
+                }
+            }
+        }
+        if (found.size() > 1) {
+            throw new IOException(
+                    path + " has backups of several clusters: name one of " + String.join(", ", descriptions));
+        }
+        return found.stream().findFirst();
+    }
+
+    static List<Path> sortedFiles(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private boolean isEmpty() {
+        return backups.isEmpty() && segments.isEmpty();
+    }
+
+    Optional<Backup> newestBackup() {
+        return backups.isEmpty() ? Optional.empty() : Optional.of(backups.get(backups.size() - 1));
+    }
+
+    /** Returns for each writer the last of its segments that begin at or before an index. */
+    Map<Long, ArchiveSegment> lastSegmentsFrom(long index) {
+        Map<Long, ArchiveSegment> byWriter = new HashMap<>();
+        segments.stream().filter(each -> each.first() <= index).forEach(each -> byWriter.put(each.writer(), each));
+        return byWriter;
+    }
+}

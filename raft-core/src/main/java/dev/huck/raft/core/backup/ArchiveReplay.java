@@ -1,0 +1,237 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.apply.LogReplayer;
+import dev.huck.raft.core.server.machine.MachineSource;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Computes the state at a {@link RestorePoint} from the last backup before the point and the archived log. */
+final class ArchiveReplay {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final long MAX_UNFLUSHED_BYTES = 4 << 20;
+
+    private final ArchiveFolder archive;
+    private final @Nullable RestorePoint point;
+
+    /** The last entry to replay, and how many of its commands. */
+    private long lastIndex;
+
+    private int lastCommands = Integer.MAX_VALUE;
+    private long lastStamp;
+    private boolean isPointFound;
+    private long unflushedBytes;
+    private boolean mayEndEarlier;
+
+    /** Creates a replay up to a point, or up to the archive's end if the point is null. */
+    ArchiveReplay(ArchiveFolder archive, @Nullable RestorePoint point) {
+        this.archive = archive;
+        this.point = point;
+    }
+
+    /** Accepts an archive that ends before the point, as that of an idle group does. */
+    ArchiveReplay allowEarlierEnd() {
+        mayEndEarlier = true;
+        return this;
+    }
+
+    /** Whether {@link #run} has found a command at or after the point. */
+    boolean isPointFound() {
+        return isPointFound;
+    }
+
+    /**
+     * Replays the archive, and saves the result in a store.
+     *
+     * @param nodeCommands returns the descriptions of the commands that a node has beside a state machine
+     * @throws IOException if the archive lacks something; the message says what
+     */
+    SnapshotInfo run(
+            MachineSource machines,
+            Function<Machine, Function<Command, @Nullable CommandSpec>> nodeCommands,
+            SnapshotStore result)
+            throws IOException {
+        ArchiveFolder.Backup base = chooseBackup();
+        machines.getEmpty();
+        ReplicatedState state = new ReplicatedState(machines, result, () -> 0, () -> 0);
+        LogReplayer replayer = new LogReplayer(state, nodeCommands.apply(state.machine()));
+        BackupSource source = new BackupSource(base.file());
+        try (Disk.File file = source.open()) {
+            BackupFile backup = check(base, file);
+            findPoint(backup.info());
+            LOG.info("loading {}, then replaying the entries up to {}", base.file(), lastIndex);
+            source.loadForReplay(backup, state);
+        }
+        if (lastIndex > base.index()) {
+            readDecisions(replayer, base.index());
+            replayer.expect(ArchivedOutcomes.read(archive, base.index() + 1));
+            ArchiveRun run = ArchiveRun.read(archive, base.index() + 1, entry -> replay(entry, replayer, state));
+            if (run.next() <= lastIndex) {
+                throw new IOException("the archive has changed during the restore: " + run.describeBreak());
+            }
+        }
+        return state.saveReplay();
+    }
+
+    private ArchiveFolder.Backup chooseBackup() throws IOException {
+        List<ArchiveFolder.Backup> backups = archive.backups();
+        if (backups.isEmpty()) {
+            throw new IOException("it has no full backup, only a log");
+        }
+        for (int i = backups.size() - 1; i >= 0; i--) {
+            ArchiveFolder.Backup backup = backups.get(i);
+            if (point == null
+                    || (point instanceof RestorePoint.Position position && backup.index() < position.index())
+                    || (point instanceof RestorePoint.Time time && stampOf(backup) < nanos(time))) {
+                return backup;
+            }
+        }
+        throw outOfRange("is not after the oldest backup");
+    }
+
+    /** Whether an archive has a full backup from a time or later. */
+    static boolean hasBackupFrom(ArchiveFolder archive, RestorePoint.Time time) throws IOException {
+        ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
+        return newest != null && stampOf(newest) >= nanos(time);
+    }
+
+    private static long stampOf(ArchiveFolder.Backup backup) throws IOException {
+        try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
+            return BackupFile.readHeader(file, backup.file().toString()).stamp();
+        } catch (CorruptSnapshotException e) {
+            throw damaged(e);
+        }
+    }
+
+    private static BackupFile check(ArchiveFolder.Backup backup, Disk.File file) throws IOException {
+        try {
+            BackupFile checked = BackupFile.check(file, backup.file().toString());
+            if (checked.info().position().index() != backup.index()) {
+                throw new IOException(backup.file() + " covers other entries than its name says");
+            }
+            return checked;
+        } catch (CorruptSnapshotException e) {
+            throw damaged(e);
+        }
+    }
+
+    private static IOException damaged(CorruptSnapshotException cause) {
+        return new IOException(
+                cause.getMessage() + ". Move that file away, so that the backup before it is used", cause);
+    }
+
+    private static long nanos(RestorePoint.Time time) {
+        return Duration.between(Instant.EPOCH, time.time()).toNanos();
+    }
+
+    /** Finds the last command to replay, and verifies the log up to it. */
+    private void findPoint(SnapshotInfo base) throws IOException {
+        lastIndex = base.position().index();
+        lastStamp = base.stamp();
+        isPointFound = isAtPosition();
+        if (isPointFound) {
+            return;
+        }
+        ArchiveRun run = ArchiveRun.read(archive, lastIndex + 1, this::advance);
+        if (!isPointFound && run.isBroken()) {
+            throw new IOException(run.describeBreak() + ". Add the files of another node, or restore the data up to "
+                    + LoggedEntryDecoder.time(lastStamp) + " with --restore-before " + run.next());
+        }
+        if (!isPointFound && point != null && !mayEndEarlier) {
+            throw outOfRange("is after the archive's end");
+        }
+        for (DirectoryDamage damage : run.damages()) {
+            LOG.warn("{} is damaged at entry {}; using another copy of the log", damage.file(), damage.index());
+        }
+    }
+
+    private boolean isAtPosition() {
+        return new RestorePoint.Position(lastIndex + 1, 0).equals(point);
+    }
+
+    private boolean advance(LogEntry entry) throws IOException {
+        byte[] payload = entry.payload();
+        long stamp = LogEntryCodec.stamp(payload);
+        long commands = LogEntryCodec.stampEnd(payload) - stamp;
+        long before = commands;
+        if (point instanceof RestorePoint.Time time) {
+            before = Math.max(0, Math.min(commands, nanos(time) - stamp));
+        } else if (point instanceof RestorePoint.Position position && position.index() == entry.index()) {
+            before = position.ordinal();
+            if (before >= commands) {
+                throw new IOException("there is no command " + point + ", as the entry has " + commands
+                        + ": take the position from huck-log commands");
+            }
+        }
+        if (before > 0) {
+            lastIndex = entry.index();
+            lastCommands = before < commands ? (int) before : Integer.MAX_VALUE;
+            lastStamp = Math.max(lastStamp, stamp + before - 1);
+        }
+        isPointFound = before < commands || isAtPosition();
+        return !isPointFound;
+    }
+
+    private IOException outOfRange(String why) throws IOException {
+        ArchiveFolder.Backup oldest = archive.backups().get(0);
+        ArchiveFolder.Backup newest = archive.newestBackup().orElseThrow();
+        long[] end = {stampOf(newest)};
+        ArchiveRun run = ArchiveRun.read(archive, newest.index() + 1, entry -> {
+            end[0] = Math.max(end[0], LogEntryCodec.stampEnd(entry.payload()) - 1);
+            return true;
+        });
+        return new IOException(point + " " + why + ". The archive reaches from entry " + oldest.index() + " at "
+                + LoggedEntryDecoder.time(stampOf(oldest)) + " to entry " + (run.next() - 1) + " at "
+                + LoggedEntryDecoder.time(end[0]) + "; omit --restore-before to restore all of it");
+    }
+
+    /**
+     * Reads the decisions about failed steps, which may follow the point. No state is saved between a dropped step and
+     * its decision, so the search ends at the next backup.
+     */
+    private void readDecisions(LogReplayer replayer, long baseIndex) throws IOException {
+        long end = archive.backups().stream()
+                .mapToLong(ArchiveFolder.Backup::index)
+                .filter(index -> index > lastIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        ArchiveRun.read(archive, baseIndex + 1, entry -> {
+            replayer.readDecisions(entry);
+            return entry.index() < end;
+        });
+    }
+
+    private boolean replay(LogEntry entry, LogReplayer replayer, ReplicatedState state) throws IOException {
+        byte[] payload = entry.payload();
+        if (entry.index() == lastIndex && lastCommands != Integer.MAX_VALUE) {
+            payload = LogEntryCodec.replaceLastCommands(payload, lastCommands, LogEntryCodec.DROPPED);
+        }
+        replayer.apply(new LogEntry(entry.index(), entry.term(), payload));
+        unflushedBytes += LogEntryCodec.uncompressedLength(payload);
+        if (unflushedBytes >= MAX_UNFLUSHED_BYTES) {
+            state.flushReplay();
+            unflushedBytes = 0;
+        }
+        return entry.index() < lastIndex;
+    }
+}

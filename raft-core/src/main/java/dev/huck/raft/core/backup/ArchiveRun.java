@@ -1,0 +1,62 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.DirectoryDamage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The result of reading consecutive entries from an archive, each from the segments of any node that has it.
+ *
+ * @param next the index after the last entry that was read
+ * @param resumesAt the first index of the next segment, if the run has ended at a gap; otherwise 0
+ * @param isBroken whether the run has ended at a gap or at damage, so that later entries exist or did exist
+ * @param damages the damaged records that were met, including those of which another node has an intact copy
+ */
+record ArchiveRun(long next, long resumesAt, boolean isBroken, List<DirectoryDamage> damages) {
+    /** Reads from an index until the visitor stops, the archive ends, or no node has the next entry. */
+    static ArchiveRun read(ArchiveFolder archive, long from, ArchiveSegment.EntryVisitor visitor) throws IOException {
+        List<DirectoryDamage> damages = new ArrayList<>();
+        List<ArchiveSegment> damaged = new ArrayList<>();
+        Map<Long, ArchiveSegment> starts = archive.lastSegmentsFrom(from);
+        List<ArchiveSegment> segments = archive.segments().stream()
+                .filter(each -> each.first() > from || each.equals(starts.get(each.writer())))
+                .toList();
+        LostEntryFilter filter = new LostEntryFilter(segments, from, visitor);
+        boolean isAtDamage = false;
+        for (ArchiveSegment segment : segments) {
+            long start = filter.next();
+            if (segment.first() > start) {
+                return new ArchiveRun(start, segment.first(), true, damages);
+            }
+            ArchiveSegment.End end = segment.read(start, filter);
+            if (filter.isStopped()) {
+                return new ArchiveRun(filter.next(), 0, false, damages);
+            }
+            isAtDamage &= filter.next() == start;
+            if (end.isDamaged()) {
+                damaged.add(segment);
+                damages.add(segment.damage(end));
+                isAtDamage |= end.next() == filter.next() || filter.next() == from;
+            }
+        }
+        // The copy that has bridged a damaged record may end before the damaged file does.
+        for (ArchiveSegment segment : damaged) {
+            isAtDamage = isAtDamage || segment.hasHeaderFrom(filter.next());
+        }
+        return new ArchiveRun(filter.next(), 0, isAtDamage, damages);
+    }
+
+    /** Describes why a {@linkplain #isBroken broken} run has ended. */
+    String describeBreak() {
+        String missing = resumesAt == 0
+                ? "entry " + next + " and any later ones can't be read"
+                : "entries " + next + " to " + (resumesAt - 1) + " are missing";
+        return missing
+                + damages.stream()
+                        .map(damage -> "; " + damage.file() + " is damaged at entry " + damage.index())
+                        .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,57 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.DirectoryChange;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Shows backups to the offline tools as a node's directory that can't be changed. */
+abstract class BackupInspector implements NodeDirectory {
+    /** Returns the error for an operation that only a node's directory supports. */
+    abstract HuckException notANodeDirectory();
+
+    /** Verifies a backup file. If the file is damaged, reports a damage of the given part and returns null. */
+    static @Nullable SnapshotInfo check(Path file, String name, String part, Consumer<DirectoryDamage> damages) {
+        try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+            return BackupFile.check(open, name).info();
+        } catch (CorruptSnapshotException e) {
+            damages.accept(new DirectoryDamage(part, 0, 0, String.valueOf(e.getMessage())));
+            return null;
+        } catch (IOException e) {
+            throw IoErrors.startFailed(e);
+        }
+    }
+
+    @Override
+    public DirectoryChange repair() {
+        throw notANodeDirectory();
+    }
+
+    @Override
+    public DirectoryChange convert(String backend) {
+        throw notANodeDirectory();
+    }
+
+    @Override
+    public DirectoryChange forceConfiguration() {
+        throw notANodeDirectory();
+    }
+
+    @Override
+    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+        throw notANodeDirectory();
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,208 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.machine.MachineSource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * Starts a new cluster of one node with the data, the replicated time and the client sessions of a backup.
+ *
+ * <p>The file {@code node} is written last. Until that file exists, the restore can be repeated after a crash, and a
+ * start without the backup is refused. The file {@code node.restored} says which backup the directory comes from, so
+ * that a node can be started again with the same options.
+ */
+public final class BackupRestorer {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final String ORIGIN = "node.restored";
+    private static final String BOOTSTRAP_ORIGIN = "bootstrap";
+    private static final int MAX_ORIGIN_BYTES = 200;
+
+    private final NodeEnvironment environment;
+    private final Options options;
+    private final BackupSource source;
+
+    private BackupRestorer(NodeEnvironment environment, Options options, Path path) {
+        this.environment = environment;
+        this.options = options;
+        this.source = new BackupSource(path);
+    }
+
+    /**
+     * Restores the backup that the options name, if they name one and the directory has no node yet.
+     *
+     * @param environment the node's environment, with the locked directory
+     * @param address at which others reach the node
+     * @param input the node's options and state machines
+     * @throws HuckException.StartFailed if the directory has other data, or the backup can't be used
+     * @throws IOException if the disk failed
+     */
+    public static void restoreIfRequested(NodeEnvironment environment, String address, RestoreInput input)
+            throws IOException {
+        Options options = input.options();
+        Path path = options.restore().orElse(null);
+        if (path == null) {
+            return;
+        }
+        BackupRestorer restore = new BackupRestorer(environment, options, path);
+        try (NodeFile node = NodeFile.open(environment.disk())) {
+            NodeRecord record = node.record();
+            if (record == null && options.expect() > 0) {
+                // Only the node that is elected to create the cluster restores the backup, when it is opened again.
+                restore.writeOrigin(BOOTSTRAP_ORIGIN);
+            } else if (record != null && restore.origin().isEmpty()) {
+                throw restore.source.refused("the directory " + options.directory()
+                        + " already has data: omit --restore to continue with it, or choose an empty directory");
+            } else if (record == null || isElectedFounder(environment.disk(), record)) {
+                input.restoreWith(file ->
+                        new BackupRestorer(environment, options, file).restoreInto(node, address, input.machines()));
+                if (record != null) {
+                    new BootstrapVoteFile(environment.disk(), record.storeId()).delete();
+                }
+            } else if (record.clusterId() != 0) {
+                // The backup file is not read again: it may have been replaced by a newer backup, or deleted.
+                LOG.info("a backup was restored here earlier; this node continues with its own data");
+            }
+        }
+    }
+
+    private static boolean isElectedFounder(Disk disk, NodeRecord record) throws IOException {
+        BootstrapVoteFile.BootstrapVote vote =
+                record.clusterId() == 0 ? new BootstrapVoteFile(disk, record.storeId()).read() : null;
+        return vote != null && vote.createsCluster();
+    }
+
+    private void restoreInto(NodeFile node, String address, MachineSource machines) throws IOException {
+        Disk disk = environment.disk();
+        try (Disk.File file = source.open();
+                SnapshotStore snapshots = SnapshotStore.open(disk, Integer.MAX_VALUE)) {
+            BackupFile backup = source.check(file);
+            SnapshotInfo info = backup.info();
+            Optional<Command> first = source.loadIntoMachine(backup, machines.getEmpty());
+            boolean interrupted = origin().equals(id(info));
+            if (!interrupted && !snapshots.all().isEmpty()) {
+                throw source.refused("the directory " + options.directory() + " is not empty: choose another");
+            }
+            try (LogStore log = environment.openLog(Durability.HIGH)) {
+                if (environment.isLogVolatile()) {
+                    throw source.refused("the log store does not keep its data: choose another --backend");
+                }
+                if (!interrupted && log.last().index() > 0) {
+                    throw source.refused("the directory " + options.directory() + " is not empty: choose another");
+                }
+                if (interrupted && log.last().index() > info.position().index() + (first.isPresent() ? 2 : 1)) {
+                    // The node has run since the restore and then lost its node file; the normal start reports what to
+                    // do.
+                    return;
+                }
+                writeOrigin(id(info));
+                backup.copyTo(snapshots);
+                node.write(write(log, info, address, first));
+            }
+            LOG.info(
+                    "restored the backup {}: a new cluster with the data up to entry {} of the old one",
+                    options.restore().orElseThrow(),
+                    info.position().index());
+        }
+    }
+
+    /** Writes a configuration that makes the node the only voter, and returns the node's new identity. */
+    private NodeRecord write(LogStore log, SnapshotInfo info, String address, Optional<Command> first)
+            throws IOException {
+        Configuration old = info.configuration();
+        long term = info.position().term() + 1;
+        long index = info.position().index() + 1;
+        long storeId = randomId();
+        String nodeId = options.id().orElse(address);
+        Member self = new Member(
+                storeId,
+                nodeId,
+                address,
+                Member.VotingStatus.VOTER,
+                Member.SupportedVersions.of(options.protocolMax(), new VersionRange(old.machine(), old.machine())));
+        Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
+        log.reset(info.position());
+        long stamp = Math.max(environment.wallNanos(), info.stamp());
+        List<LogEntry> entries = new ArrayList<>();
+        entries.add(new LogEntry(index, term, LogEntryCodec.configuration(stamp, alone.at(index))));
+        first.ifPresent(command -> entries.add(new LogEntry(
+                index + 1,
+                term,
+                LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)))));
+        log.append(entries);
+        log.sync();
+        return new NodeRecord(
+                randomId(),
+                nodeId,
+                storeId,
+                address,
+                new HardState(term, 0),
+                DataDirectoryIncarnation.NONE,
+                true,
+                true,
+                true,
+                DataLossCause.NONE,
+                NodeRecord.ALL,
+                environment.bootId(),
+                Durability.HIGH,
+                Map.of());
+    }
+
+    private long randomId() {
+        long id = environment.random().nextLong();
+        return id == 0 ? 1 : id;
+    }
+
+    private static String id(SnapshotInfo info) {
+        return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
+    }
+
+    private String origin() throws IOException {
+        Disk disk = environment.disk();
+        if (!disk.list("").contains(ORIGIN)) {
+            return "";
+        }
+        try (Disk.File file = disk.open(ORIGIN)) {
+            byte[] bytes = new byte[MAX_ORIGIN_BYTES];
+            return new String(bytes, 0, Math.max(0, file.read(0, bytes, 0, bytes.length)), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void writeOrigin(String id) throws IOException {
+        Disk disk = environment.disk();
+        byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
+        try (Disk.File file = disk.open(ORIGIN)) {
+            file.truncate(0);
+            file.write(0, bytes, 0, bytes.length);
+            file.force();
+        }
+        disk.forceFolder("");
+    }
+}

@@ -1,0 +1,247 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
+import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Writes a full backup when the newest one in the folder is too old, has an older version of the commands, or is
+ * followed by a gap in the archived log. One
+ * thread calls {@link #writeIfDue}.
+ */
+final class BackupWriter {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final int CHUNK_BYTES = 1 << 20;
+    private static final long POLL_MILLIS = 10;
+
+    /** A snapshot that takes longer is left for a later call, so that a stalled group does not hold up the others. */
+    private static final long SNAPSHOT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Followers wait longer by this part of the interval, so that a shared folder usually gets one backup. */
+    private static final int FOLLOWER_DELAY_DIVISOR = 4;
+
+    private final Path root;
+    private final long cluster;
+    private final Options options;
+    private final ClusterAdmin admin;
+    private final SnapshotStore snapshots;
+    private final BooleanSupplier isStopped;
+
+    private long checkedDiscontinuities;
+    /** A version of the state machine's commands that the newest backup is known to have. */
+    private int backedUpVersion;
+
+    private @Nullable CompletableFuture<Long> pendingSnapshot;
+    private volatile @Nullable Instant newestTime;
+
+    BackupWriter(
+            Path root,
+            long cluster,
+            Options options,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            BooleanSupplier isStopped) {
+        this.root = root;
+        this.cluster = cluster;
+        this.options = options;
+        this.admin = admin;
+        this.snapshots = snapshots;
+        this.isStopped = isStopped;
+    }
+
+    /** Returns the age of the newest backup that was last seen in the folder. Thread-safe. */
+    Optional<Duration> age() {
+        return Optional.ofNullable(newestTime).map(time -> Duration.between(time, Instant.now()));
+    }
+
+    /** Whether a backup may be due, judging by what was last seen in the folder. */
+    boolean mayBeDue(long discontinuities) {
+        NodeStatus status = admin.status();
+        return pendingSnapshot != null
+                || discontinuities != checkedDiscontinuities
+                || isTooOld(status)
+                || status.configuration().machine() > backedUpVersion;
+    }
+
+    /** Whether the version in use has risen since a backup, so that a restore would need a program with both versions. */
+    private boolean hasOlderVersion(ArchiveFolder.Backup backup, NodeStatus status) throws IOException {
+        ConfigurationInfo current = status.configuration();
+        if (current.machine() > backedUpVersion) {
+            try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
+                backedUpVersion = BackupFile.readHeader(file, backup.file().toString())
+                        .configuration()
+                        .machine();
+            } catch (CorruptSnapshotException | NoSuchFileException e) {
+                return false;
+            }
+        }
+        return current.machine() > backedUpVersion && status.appliedIndex() >= current.index();
+    }
+
+    private boolean isTooOld(NodeStatus status) {
+        Duration interval = options.backupInterval();
+        Duration maxAge =
+                status.role() == Role.LEADER ? interval : interval.plus(interval.dividedBy(FOLLOWER_DELAY_DIVISOR));
+        return age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true);
+    }
+
+    /** Writes a backup if one is due; {@code discontinuities} is that of the {@link LogArchiver}. */
+    void writeIfDue(long discontinuities) throws IOException {
+        CompletableFuture<Long> requested = pendingSnapshot;
+        if (requested != null && !requested.isDone()) {
+            return;
+        }
+        pendingSnapshot = null;
+        ArchiveFolder archive = ArchiveFolder.list(ArchiveFolder.of(root, cluster));
+        ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
+        newestTime =
+                newest == null ? null : Files.getLastModifiedTime(newest.file()).toInstant();
+        NodeStatus status = admin.status();
+        // A node that is cut off would make old data look like a new backup.
+        if (status.leader().isEmpty() || status.appliedIndex() < Math.max(1, newest == null ? 0 : newest.index())) {
+            return;
+        }
+        long mustCover = 0;
+        if (newest != null && discontinuities != checkedDiscontinuities) {
+            mustCover = endOfLastGap(archive, newest.index());
+        }
+        boolean canCover = status.appliedIndex() >= mustCover;
+        if (mustCover > 0 && canCover) {
+            writeOrFreeSpace(archive, status.storeId(), mustCover, requested);
+        } else if (newest == null || isTooOld(status) || hasOlderVersion(newest, status)) {
+            writeOrFreeSpace(archive, status.storeId(), 0, requested);
+        }
+        if (canCover && pendingSnapshot == null) {
+            checkedDiscontinuities = discontinuities;
+        }
+    }
+
+    /** Returns the last index after a backup that the archive lacks; 0 if the archive has no gap there. */
+    private static long endOfLastGap(ArchiveFolder archive, long backupIndex) throws IOException {
+        long missing = 0;
+        ArchiveRun run = ArchiveRun.read(archive, backupIndex + 1, entry -> true);
+        while (run.resumesAt() > 0) {
+            missing = run.resumesAt() - 1;
+            run = ArchiveRun.read(archive, run.resumesAt(), entry -> true);
+        }
+        return run.isBroken() ? run.next() : missing;
+    }
+
+    /** @param requested the completed snapshot that the previous call has left; null for none */
+    private void writeOrFreeSpace(
+            ArchiveFolder archive, long writer, long mustCover, @Nullable CompletableFuture<Long> requested)
+            throws IOException {
+        try {
+            write(writer, mustCover, requested);
+        } catch (IOException e) {
+            try {
+                BackupRetention.applyAfterFailure(archive, Instant.now(), options.backupRetention());
+            } catch (IOException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
+    }
+
+    private void write(long writer, long mustCover, @Nullable CompletableFuture<Long> requested) throws IOException {
+        Path folder = ArchiveFolder.of(root, cluster);
+        Path temporary = BackupRetention.temporaryFile(folder, writer);
+        if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
+            throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
+        }
+        long index;
+        try {
+            // The file is created first, so that an unusable folder costs no snapshot.
+            try (FileChannel channel = ArchiveFiles.create(temporary)) {
+                SnapshotInfo snapshot =
+                        awaitSnapshot(requested == null ? admin.snapshot().toCompletableFuture() : requested);
+                if (snapshot == null) {
+                    return;
+                }
+                index = snapshot.position().index();
+                if (index < mustCover) {
+                    throw new IOException("the snapshot does not cover the gap in the archived log yet");
+                }
+                copy(snapshot, channel);
+            }
+            try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
+                BackupFile.check(copy, temporary.toString());
+            }
+            Path file = ArchiveFolder.backupFile(root, cluster, index);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            ArchiveFiles.syncParent(file);
+            LOG.info("wrote the backup {}", file);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        newestTime = Instant.now();
+        BackupRetention.apply(ArchiveFolder.list(folder), index, Instant.now(), options.backupRetention());
+    }
+
+    /** Returns null if the snapshot is left for a later call. */
+    private @Nullable SnapshotInfo awaitSnapshot(CompletableFuture<Long> taken) throws IOException {
+        long start = System.nanoTime();
+        while (!taken.isDone()) {
+            checkRunning();
+            if (System.nanoTime() - start > SNAPSHOT_WAIT_NANOS) {
+                pendingSnapshot = taken;
+                return null;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        SnapshotInfo snapshot = snapshots.newestWithData();
+        // An idle group refuses to take another snapshot. Writing its last one again shows that the backup is up to
+        // date.
+        boolean isUpToDate = snapshot != null
+                && snapshot.position().index() >= admin.status().appliedIndex();
+        if (taken.isCompletedExceptionally() && !isUpToDate) {
+            Throwable cause = taken.handle((index, failure) -> failure).join();
+            throw new IOException("no snapshot was taken: " + cause.getMessage(), cause);
+        }
+        if (snapshot == null) {
+            throw new IOException("the snapshot was deleted before it could be copied: raise --snapshots-kept");
+        }
+        return snapshot;
+    }
+
+    private void copy(SnapshotInfo snapshot, FileChannel channel) throws IOException {
+        OutputStream out = Channels.newOutputStream(channel);
+        for (long at = 0; at < snapshot.length(); at += CHUNK_BYTES) {
+            checkRunning();
+            out.write(snapshots.read(snapshot, at, (int) Math.min(CHUNK_BYTES, snapshot.length() - at)));
+        }
+        channel.force(true);
+    }
+
+    private void checkRunning() throws IOException {
+        if (isStopped.getAsBoolean()) {
+            throw new IOException("the node is stopping");
+        }
+    }
+}

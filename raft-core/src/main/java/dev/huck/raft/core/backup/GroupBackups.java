@@ -1,0 +1,210 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One group's {@link LogArchiver} and {@link BackupWriter}, and their state. The two threads of {@link ScheduledBackups} call
+ * {@link #archive} and {@link #writeBackupIfDue}; the other methods are thread-safe.
+ */
+final class GroupBackups implements Backups {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A failed backup may have cost a snapshot, so the retries back off up to this many periods. */
+    private static final int MAX_RETRY_PERIODS = 60;
+
+    /** While no backup is due, a replica lists its folder only once in this many periods. */
+    private static final int REPLICA_LISTING_PERIODS = 60;
+
+    private final ScheduledBackups node;
+    private final @Nullable ReplicaIdentity replica;
+    private final ClusterAdmin admin;
+    private final SnapshotStore snapshots;
+    private final ArchiveQueue queue;
+    private final long startedAt = System.nanoTime();
+    private volatile @Nullable LogArchiver archiver;
+    private volatile @Nullable BackupWriter writer;
+    private volatile @Nullable String archiveFailure;
+    private volatile @Nullable String backupFailure;
+    private volatile boolean isStopped;
+    /** The group's cluster id; 0 until it is known. A stopped engine may report none while entries are still queued. */
+    private long cluster;
+
+    private int retryPeriods = 1;
+    private int periodsSinceAttempt;
+
+    /** @param replica null for the default group */
+    GroupBackups(
+            ScheduledBackups node,
+            @Nullable ReplicaIdentity replica,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            ArchiveQueue queue) {
+        this.node = node;
+        this.replica = replica;
+        this.admin = admin;
+        this.snapshots = snapshots;
+        this.queue = queue;
+    }
+
+    @Override
+    public void onCommitted(List<LogEntry> entries) {
+        queue.add(entries);
+        if (queue.isFilling() && archiveFailure == null) {
+            node.wake();
+        }
+    }
+
+    @Override
+    public void onOutcomes(List<OutcomeRecord> records) {
+        queue.addOutcomes(records);
+    }
+
+    @Override
+    public void start() {
+        node.add(this);
+    }
+
+    @Override
+    public void stop() {
+        isStopped = true;
+        node.wake();
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Gives up the entries that are still queued, so that they no longer count towards the node's limit. */
+    void discardQueue() {
+        queue.drain();
+    }
+
+    /** Whether the group's folder has been created. */
+    boolean hasFolder() {
+        return writer != null;
+    }
+
+    boolean isFailing() {
+        return archiveFailure != null;
+    }
+
+    /** Archives the queued entries. */
+    void archive(long homeCluster) {
+        try {
+            NodeStatus status = admin.status();
+            if (status.clusterId() != 0) {
+                cluster = status.clusterId();
+            }
+            if (cluster != 0) {
+                archive(homeCluster, status);
+            }
+            archiveFailure = null;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            archiveFailure = report("the log can't be archived", e, archiveFailure);
+        }
+    }
+
+    private void archive(long homeCluster, NodeStatus status) throws IOException {
+        GroupArchive group = replica == null
+                ? null
+                : new GroupArchive(
+                        ArchiveFolder.of(node.root(), homeCluster), replica.group(), replica.groupId(), cluster);
+        Path root = group == null ? node.root() : group.root();
+        LogArchiver log = archiver;
+        if (log == null) {
+            log = new LogArchiver(
+                    root, cluster, status.storeId(), node.options().backupInterval(), queue);
+            archiver = log;
+        }
+        node.requireRoot();
+        ArchiveFiles.createFolders(ArchiveFolder.of(root, cluster));
+        if (writer == null) {
+            writer = new BackupWriter(root, cluster, node.options(), admin, snapshots, () -> isStopped);
+            node.wakeWriter();
+        }
+        log.flush();
+        if (group != null && replica != null && status.appliedIndex() > 0) {
+            group.addReplica(replica.number());
+        }
+    }
+
+    /** Called about once in each period. */
+    void writeBackupIfDue() {
+        BackupWriter backups = writer;
+        LogArchiver log = archiver;
+        if (backups == null || log == null || isStopped || ++periodsSinceAttempt < retryPeriods) {
+            return;
+        }
+        try {
+            if (replica == null
+                    || backupFailure != null
+                    || periodsSinceAttempt >= REPLICA_LISTING_PERIODS
+                    || backups.mayBeDue(log.discontinuities())) {
+                periodsSinceAttempt = 0;
+                backups.writeIfDue(log.discontinuities());
+                backupFailure = null;
+                retryPeriods = 1;
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            backupFailure = report("no backup can be written", e, backupFailure);
+            retryPeriods = Math.min(2 * retryPeriods, MAX_RETRY_PERIODS);
+        }
+    }
+
+    private String prefix() {
+        return replica == null ? "" : "group '" + replica.group() + "': ";
+    }
+
+    /** Describes a failure, and logs it unless the previous attempt or the default group has failed too. */
+    private String report(String what, Throwable cause, @Nullable String previous) {
+        String failure = what + ": " + IoErrors.describe(cause);
+        if (previous == null && !isStopped && (replica == null || !node.isDefaultGroupFailing())) {
+            LOG.error("{}{}. This node keeps serving, and tries again; check {}", prefix(), failure, node.root());
+        }
+        return failure;
+    }
+
+    Optional<Duration> age() {
+        return Optional.ofNullable(writer).flatMap(BackupWriter::age);
+    }
+
+    long lagNanos() {
+        LogArchiver log = archiver;
+        return log == null ? queue.waitedNanos() : log.lagNanos();
+    }
+
+    @Override
+    public Health.Check check() {
+        String failure = archiveFailure;
+        failure = failure == null ? backupFailure : failure;
+        if (failure == null && lagNanos() > MAX_LAG_NANOS) {
+            failure =
+                    node.root() + " has not accepted the log for " + TimeUnit.NANOSECONDS.toSeconds(lagNanos()) + " s";
+        }
+        Optional<Duration> age = age();
+        String detail =
+                age.map(each -> "the newest is " + each.toSeconds() + " s old").orElse("there is none yet");
+        Duration waited = age.orElse(Duration.ofNanos(System.nanoTime() - startedAt));
+        boolean isOverdue =
+                waited.compareTo(node.options().backupInterval().multipliedBy(2).plusMinutes(1)) > 0;
+        return new Health.Check(
+                Health.BACKUPS, failure == null && !isOverdue, prefix() + (failure == null ? detail : failure));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.DirectoryCheck;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LoggedEntry;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Lets the offline tools inspect a folder of backups, even while nodes write to it. */
+final class OfflineArchiveInspector extends BackupInspector {
+    private final ArchiveFolder archive;
+
+    OfflineArchiveInspector(ArchiveFolder archive) {
+        this.archive = archive;
+    }
+
+    @Override
+    public DirectoryInfo info() {
+        List<DirectoryDamage> damages = new ArrayList<>();
+        List<DirectoryInfo.SnapshotFile> backups = new ArrayList<>();
+        DirectoryInfo.Log log = scan(damages::add, backups::add).log();
+        return new DirectoryInfo(
+                archive.path(),
+                Optional.empty(),
+                Optional.of(log),
+                backups,
+                Configuration.EMPTY.describe(0),
+                List.of(),
+                damages);
+    }
+
+    @Override
+    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+        long[] damages = {0};
+        Summary summary = scan(found.andThen(damage -> damages[0]++), backup -> {});
+        return new DirectoryCheck(summary.entries, summary.first, summary.last, summary.term, damages[0]);
+    }
+
+    /** The extent of the archived log. */
+    private static final class Summary {
+        long entries;
+        long first;
+        long last;
+        long term;
+        long stamp;
+        long bytes;
+
+        boolean add(LogEntry entry) {
+            if (entry.index() > last) {
+                entries++;
+                first = first == 0 ? entry.index() : first;
+                last = entry.index();
+                term = entry.term();
+                stamp = Math.max(stamp, LogEntryCodec.stamp(entry.payload()));
+            }
+            return true;
+        }
+
+        DirectoryInfo.Log log() {
+            Optional<Instant> time = entries == 0 ? Optional.empty() : Optional.of(LoggedEntryDecoder.time(stamp));
+            return new DirectoryInfo.Log("archive", first, last, term, time, bytes, 0);
+        }
+    }
+
+    /** Verifies every file, including the copies that a restore would not need. */
+    private Summary scan(Consumer<DirectoryDamage> damages, Consumer<DirectoryInfo.SnapshotFile> backups) {
+        Summary summary = new Summary();
+        try {
+            for (ArchiveFolder.Backup backup : archive.backups()) {
+                String name = String.valueOf(backup.file().getFileName());
+                Optional.ofNullable(check(backup.file(), name, name, damages))
+                        .ifPresent(info -> backups.accept(info.describe()));
+            }
+            if (archive.backups().isEmpty()) {
+                damages.accept(new DirectoryDamage("archive", 0, 0, "there is no full backup"));
+            }
+            for (ArchiveSegment segment : archive.segments()) {
+                long next = Math.max(firstNeededIndex(), summary.last + 1);
+                if (segment.first() > next) {
+                    damages.accept(new DirectoryDamage("archive", next, segment.first() - 1, "missing"));
+                }
+                ArchiveSegment.End end = segment.read(0, summary::add);
+                summary.bytes += Files.size(segment.file());
+                if (end.isDamaged()) {
+                    damages.accept(segment.damage(end));
+                }
+            }
+        } catch (IOException e) {
+            throw IoErrors.startFailed(e);
+        }
+        return summary;
+    }
+
+    /** Returns the index after the oldest backup; no restore reads an earlier entry. */
+    private long firstNeededIndex() {
+        return archive.backups().isEmpty()
+                ? archive.segments().get(0).first()
+                : archive.backups().get(0).index() + 1;
+    }
+
+    @Override
+    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+        if (archive.segments().isEmpty()) {
+            return;
+        }
+        long next = Math.max(
+                from, Math.min(firstNeededIndex(), archive.segments().get(0).first()));
+        try {
+            while (next > 0 && next <= to) {
+                ArchiveRun run = ArchiveRun.read(archive, next, entry -> {
+                    sink.accept(LoggedEntryDecoder.of(entry));
+                    return entry.index() < to;
+                });
+                if (run.isBroken() && (run.resumesAt() == 0 || run.resumesAt() > firstNeededIndex())) {
+                    sink.accept(LoggedEntryDecoder.damaged(run.next(), run.describeBreak()));
+                }
+                next = run.resumesAt();
+            }
+        } catch (IOException e) {
+            throw IoErrors.startFailed(e);
+        }
+    }
+
+    @Override
+    HuckException notANodeDirectory() {
+        return new HuckException.StartFailed(
+                "ERR " + archive.path() + " is a folder of backups, which is never changed. To use it, start a node"
+                        + " with an empty directory and --restore " + archive.path(),
+                null);
+    }
+}

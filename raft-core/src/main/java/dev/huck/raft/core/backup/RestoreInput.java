@@ -1,0 +1,91 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.MachineSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns what {@code --restore} names into one backup file for the default group, and into {@link RestoredGroupFiles} for the
+ * other groups. A folder of backups is replayed into temporary files, so every engine restores only files, and never sees the
+ * old cluster's entries.
+ *
+ * @param address at which others reach the node
+ * @param nodeCommands returns the descriptions of the commands that a node has beside a state machine
+ */
+public record RestoreInput(
+        Options options,
+        String address,
+        MachineSource machines,
+        Function<Machine, Function<Command, @Nullable CommandSpec>> nodeCommands) {
+    private static final String SCRATCH_FOLDER = "snapshots.replay";
+
+    /** Restores a backup file. */
+    @FunctionalInterface
+    public interface FileRestorer {
+        void restore(Path file) throws IOException;
+    }
+
+    /**
+     * Passes the default group's backup file to a restorer.
+     *
+     * @throws HuckException.StartFailed if the backups can't supply the requested state
+     */
+    public void restoreWith(FileRestorer restorer) throws IOException {
+        Path path = options.restore().orElseThrow();
+        BackupSet set = new BackupSet(path);
+        boolean isArchive = Files.isDirectory(path) && !set.exists();
+        if (!isArchive && options.restoreBefore().isPresent() && Files.exists(path)) {
+            throw new BackupSource(path).refused("--restore-before needs a folder that --backup-dir has written");
+        }
+        Path scratch = options.directory().resolve(SCRATCH_FOLDER);
+        ArchiveFiles.deleteFolder(scratch);
+        try {
+            restorer.restore(
+                    isArchive
+                            ? replay(path, scratch)
+                            : new GroupRestorer(this, scratch, set.exists() ? path : null)
+                                    .prepare(set.exists() ? set.fileOf(Groups.DEFAULT) : path, true));
+        } finally {
+            ArchiveFiles.deleteFolder(scratch);
+        }
+    }
+
+    private Path replay(Path path, Path scratch) {
+        try {
+            ArchiveFolder archive = ArchiveFolder.find(path)
+                    .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
+            RestorePoint point = options.restoreBefore().orElse(null);
+            ArchiveReplay replay = new ArchiveReplay(archive, point);
+            if (point instanceof RestorePoint.Time
+                    && !GroupArchive.all(archive.path()).isEmpty()) {
+                replay.allowEarlierEnd();
+            }
+            Path file = run(replay, machines, scratch.resolve("replayed"));
+            return new GroupRestorer(this, scratch, archive.path())
+                    .prepare(file, point == null || replay.isPointFound());
+        } catch (IOException e) {
+            throw new BackupSource(path).refused(IoErrors.describe(e));
+        }
+    }
+
+    /** Runs a replay, and returns the resulting backup file, which lies within a new folder. */
+    Path run(ArchiveReplay replay, MachineSource of, Path folder) throws IOException {
+        try (FileSystemDisk disk = new FileSystemDisk(folder);
+                SnapshotStore result = SnapshotStore.open(disk, 1)) {
+            return folder.resolve(replay.run(of, nodeCommands, result).name());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.huck.raft.core.backup;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The backups from which a restored node has yet to found its groups. They are durable in the node's directory before the
+ * default group is restored, so the restore continues after a crash, even without {@code --restore}.
+ *
+ * @param directory the node's directory
+ */
+public record RestoredGroupFiles(Path directory) {
+    private Path folder() {
+        return directory.resolve("snapshots.groups");
+    }
+
+    /** Returns the backup for the replica with a number, whether or not the file exists. */
+    public Path fileOf(long replica) {
+        return folder().resolve(replica + ".backup");
+    }
+
+    /** Stores a copy of a backup, which is durable on return. */
+    public void add(long replica, Path backup) throws IOException {
+        ArchiveFiles.createFolders(folder());
+        try (FileChannel copy = ArchiveFiles.create(fileOf(replica))) {
+            Files.copy(backup, Channels.newOutputStream(copy));
+            copy.force(true);
+        }
+        ArchiveFiles.syncParent(fileOf(replica));
+    }
+
+    /** Deletes all backups durably. */
+    public void delete() throws IOException {
+        if (Files.exists(folder())) {
+            ArchiveFiles.deleteFolder(folder());
+            ArchiveFiles.syncParent(folder());
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package dev.huck.raft.core.backup;
+
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Archives the logs of all groups of a node on one thread, writes their backups on another, and reports their state. Only
+ * these threads touch the backup folder, so a folder that fails or hangs does not affect the cluster.
+ */
+public final class ScheduledBackups implements Backups {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final long MAX_QUEUE_BYTES = 64L << 20;
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_CLEANUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long STOP_TIMEOUT_MILLIS = 2_000;
+
+    private final Path root;
+    private final Options options;
+    private final ClusterAdmin admin;
+    private final Supplier<GroupDirectory> directory;
+    private final ArchiveQueue queue;
+    private final GroupBackups home;
+
+    /** The default group first. A replica that is started again follows its previous run. */
+    private final List<GroupBackups> groups = new CopyOnWriteArrayList<>();
+
+    private final Thread archiveThread = new Thread(this::archive, "huck-log-archive");
+    private final Thread backupThread = new Thread(this::writeBackups, "huck-backups");
+    private boolean hasCleanupFailed;
+
+    /**
+     * Creates the backups of a node that writes them to {@code root}, and registers their gauges.
+     *
+     * @param admin of the default group
+     * @param snapshots of the default group
+     */
+    public ScheduledBackups(
+            Path root,
+            ProcessResources host,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            Supplier<GroupDirectory> directory) {
+        this.root = root;
+        this.options = host.options();
+        this.admin = admin;
+        this.directory = directory;
+        this.queue = new ArchiveQueue(Math.min(MAX_QUEUE_BYTES, host.budget().limit() / 2));
+        this.home = new GroupBackups(this, null, admin, snapshots, queue);
+        groups.add(home);
+        NodeMetrics metrics = host.metrics();
+        metrics.addGauge(
+                "backup_interval_seconds", () -> options.backupInterval().toSeconds());
+        metrics.addGauge("backup_age_seconds", () -> home.age().isEmpty() ? -1 : oldestAgeSeconds());
+        metrics.addGauge(
+                "backup_log_lag_seconds",
+                () -> TimeUnit.NANOSECONDS.toSeconds(
+                        groups.stream().mapToLong(GroupBackups::lagNanos).max().orElse(0)));
+    }
+
+    private long oldestAgeSeconds() {
+        return groups.stream()
+                .flatMap(group -> group.age().stream())
+                .mapToLong(Duration::toSeconds)
+                .reduce(0, Math::max);
+    }
+
+    /** Returns the backups of one of the node's replicas, which share this object's threads and memory limit. */
+    public Backups forReplica(ReplicaIdentity replica, ClusterAdmin replicaAdmin, SnapshotStore snapshots) {
+        return new GroupBackups(this, replica, replicaAdmin, snapshots, queue.newSibling());
+    }
+
+    @Override
+    public void onCommitted(List<LogEntry> entries) {
+        home.onCommitted(entries);
+    }
+
+    @Override
+    public void onOutcomes(List<OutcomeRecord> records) {
+        home.onOutcomes(records);
+    }
+
+    @Override
+    public void start() {
+        archiveThread.setDaemon(true);
+        archiveThread.start();
+        backupThread.setDaemon(true);
+        backupThread.start();
+    }
+
+    @Override
+    public void stop() {
+        home.stop();
+        wakeWriter();
+        try {
+            archiveThread.join(STOP_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Reports the first group whose backups fail, or else the default group. */
+    @Override
+    public Health.Check check() {
+        return groups.stream()
+                .map(GroupBackups::check)
+                .filter(check -> !check.passed())
+                .findFirst()
+                .orElseGet(home::check);
+    }
+
+    Path root() {
+        return root;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    void add(GroupBackups replica) {
+        groups.add(replica);
+        wake();
+    }
+
+    void wake() {
+        LockSupport.unpark(archiveThread);
+    }
+
+    void wakeWriter() {
+        LockSupport.unpark(backupThread);
+    }
+
+    boolean isDefaultGroupFailing() {
+        return home.isFailing();
+    }
+
+    /** A folder that vanishes after the start is not created again, because its volume may have been unmounted. */
+    void requireRoot() throws NoSuchFileException {
+        if (home.hasFolder() && !Files.isDirectory(root)) {
+            throw new NoSuchFileException(root.toString());
+        }
+    }
+
+    private void archive() {
+        while (admin.status().clusterId() == 0) {
+            if (home.isStopped()) {
+                return;
+            }
+            LockSupport.parkNanos(PERIOD_NANOS / 10);
+        }
+        long cluster = admin.status().clusterId();
+        boolean isLastRound = false;
+        while (!isLastRound) {
+            isLastRound = home.isStopped();
+            for (GroupBackups group : List.copyOf(groups)) {
+                boolean hasEnded = group.isStopped() && !group.equals(home);
+                group.archive(cluster);
+                if (hasEnded) {
+                    group.discardQueue();
+                    groups.remove(group);
+                }
+            }
+            if (!home.isStopped()) {
+                LockSupport.parkNanos(PERIOD_NANOS);
+            }
+        }
+    }
+
+    private void writeBackups() {
+        long cleanupInterval =
+                Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
+        long cleanedAt = System.nanoTime();
+        while (!home.isStopped()) {
+            groups.forEach(GroupBackups::writeBackupIfDue);
+            if (System.nanoTime() - cleanedAt >= cleanupInterval) {
+                cleanedAt = System.nanoTime();
+                deleteFormerGroups();
+            }
+            LockSupport.parkNanos(PERIOD_NANOS);
+        }
+    }
+
+    private void deleteFormerGroups() {
+        try {
+            NodeStatus status = admin.status();
+            if (directory.get().isInUse() && status.leader().isPresent() && !home.isStopped()) {
+                BackupRetention.applyToFormerGroups(
+                        ArchiveFolder.of(root, status.clusterId()),
+                        directory.get(),
+                        Instant.now(),
+                        options.backupRetention());
+            }
+            hasCleanupFailed = false;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            if (!hasCleanupFailed) {
+                LOG.warn("the backups of former groups can't be deleted: {}", IoErrors.describe(e));
+            }
+            hasCleanupFailed = true;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.core.platform.env.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** Read-only access to a node's directory: opens no file for writing, and refuses every change. */
+public final class ReadOnlyDisk implements Disk {
+    private final Path directory;
+
+    public ReadOnlyDisk(Path directory) {
+        this.directory = directory;
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        return FileSystemDisk.list(directory.resolve(folder), folder);
+    }
+
+    @Override
+    public Disk.File open(String name) throws IOException {
+        return openFile(directory.resolve(name));
+    }
+
+    /** Opens a file at any path for reading. */
+    public static Disk.File openFile(Path path) throws IOException {
+        return new ReadOnlyFile(FileChannel.open(path, StandardOpenOption.READ));
+    }
+
+    @Override
+    public void rename(String from, String to) {
+        throw refused();
+    }
+
+    @Override
+    public void delete(String name) {
+        throw refused();
+    }
+
+    @Override
+    public void forceFolder(String folder) {
+        throw refused();
+    }
+
+    private static UnsupportedOperationException refused() {
+        return new UnsupportedOperationException("this directory is opened read-only");
+    }
+
+    private record ReadOnlyFile(FileChannel channel) implements Disk.File {
+        @Override
+        public long length() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public int read(long position, byte[] bytes, int offset, int length) throws IOException {
+            return channel.read(ByteBuffer.wrap(bytes, offset, length), position);
+        }
+
+        @Override
+        public void write(long position, byte[] bytes, int offset, int length) {
+            throw refused();
+        }
+
+        @Override
+        public void truncate(long length) {
+            throw refused();
+        }
+
+        @Override
+        public void force() {
+            throw refused();
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+}
