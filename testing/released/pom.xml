@@ -111,6 +111,18 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>example-kvdb</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>example-timeseries</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -217,6 +229,7 @@
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>9.7.1</version></artifactItem>
                 <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>9.7.1</version></artifactItem>
                 <artifactItem><groupId>com.badlogicgames.gdx</groupId><artifactId>gdx-jnigen-loader</artifactId><version>2.5.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.22.3</version></artifactItem>
                 <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version><classifier>native</classifier></artifactItem>
                 <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version></artifactItem>
                 <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-a64asm</artifactId><version>1.0.0</version></artifactItem>

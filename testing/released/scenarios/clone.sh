@@ -35,6 +35,22 @@ write_clone() {
   sleep 0.2
   ask INCR "$p:expired"
 
+  # Commands of Redis 7.4 and 8, and the order of small hashes and sets.
+  ask HSET "$p:fields" z 1 expires 2 expired 3 taken 4 a 5
+  ask HEXPIRE "$p:fields" 1000000000 FIELDS 1 expires
+  ask HPEXPIRE "$p:fields" 1 FIELDS 1 expired
+  ask HSETEX "$p:fields" EX 1000000000 FIELDS 1 set 6
+  ask HGETDEL "$p:fields" FIELDS 1 taken
+  ask SADD "$p:numbers" 10 9 100
+  ask MSETEX 2 "$p:compared" old "$p:deleted" old EX 1000000000
+  ask SET "$p:compared" new IFEQ old
+  ask DELIFEQ "$p:deleted" old
+  ask XADD "$p:acknowledged" 1-1 field first
+  ask XADD "$p:acknowledged" 2-1 field second
+  ask XGROUP CREATE "$p:acknowledged" group 0
+  ask XREADGROUP GROUP group reader STREAMS "$p:acknowledged" '>'
+  ask XACKDEL "$p:acknowledged" group IDS 1 1-1
+
   # Transactions: plain, watched, and one that WATCH aborts.
   printf '%s\n' MULTI "INCR $p:multi" "LPUSH $p:multi-list x" "INCRBY $p:multi 10" EXEC \
     "WATCH $p:multi" MULTI "INCRBY $p:multi 100" EXEC \
@@ -75,17 +91,20 @@ write_clone() {
   ask ACL SETUSER "$p" on nopass "~$p:*" +get
   ask PUBLISH "$p:channel" message
 
-  query MGET "$p:"{string,gone,float,expires,expired,persisted,multi,eval,failed,evalsha,once}
+  query MGET "$p:"{string,gone,float,expires,expired,persisted,multi,eval,failed,evalsha,once,compared,deleted}
   for key in list sorted multi-list libraries jobs working late; do query LRANGE "$p:$key" 0 -1; done
   for key in zset ranked geo; do query ZRANGE "$p:$key" 0 -1 WITHSCORES; done
   for key in expires expired persisted; do query PEXPIRETIME "$p:$key"; done
-  for key in stream events; do
+  for key in stream events acknowledged; do
     query XRANGE "$p:$key" - +
     query XPENDING "$p:$key" group
   done
   query BITPOS "$p:bits" 1
   query PFCOUNT "$p:hll"
   query HMGET "$p:hash" one two
+  query HGETALL "$p:fields"
+  query HPEXPIRETIME "$p:fields" FIELDS 4 expires expired set a
+  query SMEMBERS "$p:numbers"
   query SORT_RO "$p:set"
   query HGETALL "$p:function"
   query SCRIPT EXISTS "$sha"

@@ -23,6 +23,10 @@ write_coordinator() {
   waiter=$(reply SESSION OPEN TTL 3600 LABEL waiter)
   closed=$(reply SESSION OPEN TTL 3600 LABEL closed)
 
+  # Keys of sessions; the second is deleted with its session.
+  ask BLOB PUT "$p/registered" address SESSION "$holder"
+  ask BLOB PUT "$p/unregistered" address SESSION "$closed"
+
   # A lock that is held, with a request in its queue.
   token=$(reply LOCK ACQUIRE "$p/held" SESSION "$holder" REQUEST 1)
   ask LOCK ACQUIRE "$p/held" SESSION "$waiter" REQUEST 1 QUEUE
@@ -46,9 +50,11 @@ write_coordinator() {
   ask SEMAPHORE SET "$p/semaphore" 5
   ask SEMAPHORE ACQUIRE "$p/semaphore" PERMITS 3 SESSION "$holder" REQUEST 5
   ask SESSION RENEW "$holder"
+  ask KEY REFRESH "$p/expires" TTL 999999999
 
   query LS "$p"
   query KEY GET "$p/blob"
+  query KEY GET "$p/registered"
   query BLOB GET "$p/expires"
   query BLOB GET "$p/fenced"
   query QUEUE FRONT "$p/queue"

@@ -39,8 +39,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies log entries to a clone and describes all their effects. This class also runs with the jars of the latest
- * release, so it may use only the API of that release.
+ * Applies log entries to a clone and describes all their effects. This class also runs with the jars of the second
+ * and later releases, so it may use only the API of the second release.
  */
 final class LogReplayer {
     private final Machine machine;

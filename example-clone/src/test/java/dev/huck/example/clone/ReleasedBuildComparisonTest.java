@@ -28,24 +28,40 @@ import org.junit.jupiter.api.TestFactory;
  * compares every reply, published message and snapshot. {@code -Dhuck.released.seeds=N} runs more seeds, from
  * {@code -Dhuck.released.from}.
  */
-@Tag("ci")
 class ReleasedBuildComparisonTest {
-    private static final String RELEASE = "63946c33";
     private static final int REQUESTS = 2_000;
     private static final int SNAPSHOT_INTERVAL = 100;
 
     @TestFactory
-    Stream<DynamicTest> entriesOfEarlierCommandVersionsHaveTheSameEffectsAsInTheRelease() throws IOException {
-        ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE);
+    @Tag("ci")
+    Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheThirdRelease() throws IOException {
+        return compareWith("a2a012d4", CommandVersionGate.REDIS_7_4_VERSION);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> entriesOfEarlierCommandVersionsHaveTheSameEffectsAsInTheSecondRelease() throws IOException {
+        return compareWith("63946c33", CommandVersionGate.SCRIPTS_VERSION);
+    }
+
+    private static Stream<DynamicTest> compareWith(String release, int newestVersion) throws IOException {
+        ReleasedCloneProcess released = new ReleasedCloneProcess(release, newestVersion);
         long from = Long.getLong("huck.released.from", 1);
         return LongStream.range(from, from + Integer.getInteger("huck.released.seeds", 4))
-                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> compare(released, seed)))
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> compare(released, seed, version(seed, newestVersion))))
                 .onClose(released::close);
     }
 
-    private static void compare(ReleasedCloneProcess released, long seed) throws IOException {
-        // A cluster stays at version 2 if a node has no script engine.
-        int version = seed % 8 == 4 ? CommandVersionGate.REDIS_7_0_VERSION : CommandVersionGate.SCRIPTS_VERSION;
+    /** A cluster stays at version 2 if a node has no script engine, and a log may have entries of version 3. */
+    private static int version(long seed, int newestVersion) {
+        if (seed % 8 == 4) {
+            return CommandVersionGate.REDIS_7_0_VERSION;
+        }
+        return seed % 8 == 3 ? CommandVersionGate.SCRIPTS_VERSION : newestVersion;
+    }
+
+    private static void compare(ReleasedCloneProcess released, long seed, int version) throws IOException {
         RandomGenerator random = new SplittableRandom(seed);
         released.reset(version);
         Machine machine = new CloneMachine();

@@ -31,8 +31,8 @@ final class ReleasedCloneProcess implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record LogEntry(long index, long nanos, byte[] command, boolean isLogged) {}
 
-    /** Starts the release that has the given folder in {@code testing/released}. */
-    ReleasedCloneProcess(String release) throws IOException {
+    /** Starts the release that has the given folder in {@code testing/released}, and the given command version. */
+    ReleasedCloneProcess(String release, int newestVersion) throws IOException {
         List<String> classPath = new ArrayList<>();
         for (String module : List.of("example-clone", "raft-api", "script-lua")) {
             classPath.add(RepositoryPaths.resolve("testing/released/" + release + "/jars/" + module + ".jar")
@@ -48,7 +48,8 @@ final class ReleasedCloneProcess implements AutoCloseable {
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         String.join(File.pathSeparator, classPath),
-                        ReleasedCloneProcess.class.getName())
+                        ReleasedCloneProcess.class.getName(),
+                        Integer.toString(newestVersion))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         requests = new DataOutputStream(process.getOutputStream());
@@ -96,7 +97,12 @@ final class ReleasedCloneProcess implements AutoCloseable {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out));
         System.setOut(System.err);
         Machine router = new CloneMachine();
-        if (router.versions().newest() != 3) {
+        String jar = CloneMachine.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .getPath();
+        if (!jar.endsWith("/jars/example-clone.jar") || router.versions().newest() != Integer.parseInt(arguments[0])) {
             throw new AssertionError("the released clone is not loaded, or has no script engine");
         }
         LogReplayer replayer = new LogReplayer(router, 0);

@@ -1,94 +1,91 @@
 package dev.huck.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.huck.harness.Await;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that a node that opens a data directory written by a release gives the same replies as that release did. Half
- * of the data is replayed from the log.
+ * Checks that a node that opens a data directory or a backup written by a release gives the same replies as that release
+ * did. Half of the data is replayed from the log. {@link FirstReleaseDataDirectoryIT} checks the first release, which
+ * has no recorded replies, and {@link TypedServiceCompatibilityIT} checks the typed service.
  */
 class DataDirectoryCompatibilityIT {
-    private static final ObjectMapper JSON = new ObjectMapper();
     /** The port on which {@code testing/released/make} ran its nodes. A Ratis member cannot change its address. */
     private static final int RATIS_PORT = 7591;
+
+    private static final String RATIS = "clone-ratis";
+    /** The directories that are checked one tier earlier than the other data of their release. */
+    private static final List<String> MAIN = List.of("clone-segment", "coordinator-segment");
 
     @TempDir
     Path folder;
 
-    /**
-     * Returns the releases with recorded replies, which are all but the first; {@link FirstReleaseDataDirectoryIT} checks the first.
-     */
-    static List<RecordedReleaseFiles> releases() {
-        return RecordedReleaseFiles.all().subList(1, RecordedReleaseFiles.all().size());
+    static Stream<Arguments> mainOfNewest() {
+        return recordings((release, name) -> release.isNewest() && MAIN.contains(name));
+    }
+
+    static Stream<Arguments> otherOfNewestAndMainOfOlder() {
+        return recordings((release, name) -> release.isNewest() != MAIN.contains(name) && !name.equals(RATIS));
+    }
+
+    static Stream<Arguments> ratisAndOtherOfOlder() {
+        return recordings((release, name) -> name.equals(RATIS) || (!release.isNewest() && !MAIN.contains(name)));
     }
 
     static List<RecordedReleaseFiles> allReleases() {
         return RecordedReleaseFiles.all();
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void cloneOpensReleasedSegmentLog(RecordedReleaseFiles release) throws Exception {
-        open(release, "clone-segment", node("clone"));
+    /** Returns the release and the name of each {@code data/NAME.txt} that the filter accepts. */
+    private static Stream<Arguments> recordings(BiPredicate<RecordedReleaseFiles, String> filter) {
+        return RecordedReleaseFiles.all().stream().flatMap(release -> release.files("data").stream()
+                .filter(file -> file.toString().endsWith(".txt"))
+                .map(RecordedReleaseFiles::baseName)
+                .filter(name -> !name.startsWith("orders-") && filter.test(release, name))
+                .map(name -> Arguments.of(release, name)));
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void coordinatorOpensReleasedDirectory(RecordedReleaseFiles release) throws Exception {
-        open(release, "coordinator-segment", node("coordinator"));
+    @MethodSource("mainOfNewest")
+    void cloneAndCoordinatorOpenTheNewestReleasesDirectories(RecordedReleaseFiles release, String name)
+            throws Exception {
+        open(release, name);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("otherOfNewestAndMainOfOlder")
     @Tag("ci")
-    void cloneOpensReleasedLmdbAndChronicleLogs(RecordedReleaseFiles release) throws Exception {
-        open(release, "clone-lmdb", node("clone"));
-        open(release, "clone-chronicle", node("clone"));
+    void programOpensReleasedData(RecordedReleaseFiles release, String name) throws Exception {
+        open(release, name);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("ci")
-    void exampleServersOpenReleasedDirectories(RecordedReleaseFiles release) throws Exception {
-        open(release, "ticket-segment", node("ticket"));
-        open(release, "timeseries-segment", node("timeseries"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("ratisAndOtherOfOlder")
     @Tag("long")
-    void cloneOpensReleasedRatisDirectory(RecordedReleaseFiles release) throws Exception {
-        NodeProcess node = node("clone", RATIS_PORT).withOption("--engine", "ratis");
-        open(release, "clone-ratis", node.extraJars(RepositoryPaths.resolve("modules/engine-ratis/target/app/lib")));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("ci")
-    void cloneRestoresReleasedBackup(RecordedReleaseFiles release) throws Exception {
-        Path backup = release.folder().resolve("data/clone-backup.bin");
-        compareReplies(release, "clone-backup", node("clone").withOption("--restore", backup.toString()));
+    void programOpensDataOfRatisAndOfOlderReleases(RecordedReleaseFiles release, String name) throws Exception {
+        open(release, name);
     }
 
     @ParameterizedTest
     @MethodSource("allReleases")
     @Tag("ci")
     void releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
-        try (NodeProcess node = node("clone").program(release.cloneCommandOnCurrentEngine())) {
+        try (NodeProcess node =
+                RecordedReplies.node(folder, Ports.free()).program(release.cloneCommandOnCurrentEngine())) {
             if (release.has("data/clone-segment.zip")) {
-                open(release, "clone-segment", node);
+                release.unpack("clone-segment", node.data());
+                compareReplies(release, "clone-segment", node);
             } else {
                 assertEquals("OK", node.start().askWithRetry("SET", "greeting", "hello"));
                 assertEquals("hello", node.ask("GET", "greeting"));
@@ -96,41 +93,37 @@ class DataDirectoryCompatibilityIT {
         }
     }
 
-    private NodeProcess node(String launcher) throws Exception {
-        return node(launcher, Ports.free());
-    }
-
-    private NodeProcess node(String launcher, int port) {
-        List<String> options = List.of("-n", "a", "--session-expiry", "87600h");
-        return new NodeProcess(folder.resolve("node" + port), port, options).launcher(launcher);
-    }
-
-    private static void open(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
-        release.unpack(name, node.data());
+    /** Opens or restores the named data with the launcher that the name begins with. */
+    private void open(RecordedReleaseFiles release, String name) throws Exception {
+        NodeProcess node = RecordedReplies.node(folder, name.equals(RATIS) ? RATIS_PORT : Ports.free())
+                .launcher(name.substring(0, name.indexOf('-')));
+        switch (name) {
+            case "clone-backup" ->
+                node.withOption(
+                        "--restore",
+                        release.folder().resolve("data/clone-backup.bin").toString());
+            case "clone-archive" -> {
+                Path backups = folder.resolve("backups");
+                release.unpack(name, backups);
+                node.withOption("--restore", backups.toString())
+                        .withOption("--restore-before", release.property("restore-before"));
+            }
+            default -> release.unpack(name, node.data());
+        }
+        if (name.equals(RATIS)) {
+            node.withOption("--engine", "ratis")
+                    .extraJars(RepositoryPaths.resolve("modules/engine-ratis/target/app/lib"));
+        } else if (name.equals("clone-shards")) {
+            node.withOption("--shards", "3");
+        }
         compareReplies(release, name, node);
     }
 
     private static void compareReplies(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
-        List<String> lines = release.lines("data/" + name + ".txt");
-        assertFalse(lines.isEmpty(), name);
         try (node) {
-            node.start();
-            Await.until("the node to be ready", () -> "OK".equals(node.ask("RAFT", "READY")));
-            for (int i = 0; i < lines.size(); i += 2) {
-                Object[] command = lines.get(i).substring("> ".length()).split(" ");
-                assertEquals(
-                        withoutTimeLeft(JSON.readTree(lines.get(i + 1)).toString()),
-                        withoutTimeLeft(JSON.writeValueAsString(node.ask(command))),
-                        name + " " + lines.get(i));
-            }
+            RecordedReplies.start(node);
+            RecordedReplies.compare(release, name, node);
             assertEquals(0, node.terminate(), node.stderr());
         }
-    }
-
-    /**
-     * Removes the remaining seconds of coordinator sessions from a reply, because they count down while the test runs.
-     */
-    private static String withoutTimeLeft(String reply) {
-        return reply.replaceAll("\"left\",\\d+", "\"left\"");
     }
 }

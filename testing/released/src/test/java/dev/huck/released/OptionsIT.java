@@ -44,7 +44,7 @@ class OptionsIT {
         return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> release.files("help").stream())
                 .map(RecordedReleaseFiles::baseName)
-                .filter(name -> !name.equals(PEERS))
+                .filter(name -> !name.equals(PEERS) && !name.equals("kvdb"))
                 .distinct();
     }
 
@@ -64,6 +64,13 @@ class OptionsIT {
                         release + " required " + required(released) + ", and now it is " + required(current));
             }
         }
+    }
+
+    /** The first start of a launcher takes seconds, and no untagged test starts this one. */
+    @Test
+    @Tag("ci")
+    void kvdbKeepsReleasedOptions() throws Exception {
+        programKeepsReleasedOptionsAndRequiresNoNewOnes("kvdb");
     }
 
     /** Needs a build with {@code -Ppeers}. */

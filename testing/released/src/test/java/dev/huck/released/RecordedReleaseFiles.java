@@ -19,6 +19,8 @@ import java.util.zip.ZipInputStream;
 
 /** The folder with the recorded files of one release. {@code testing/released/README.md} describes the files. */
 record RecordedReleaseFiles(Path folder) {
+    private static final String CLONE = "dev.huck.example.clone.Clone";
+
     /** Returns all releases, oldest first. */
     static List<RecordedReleaseFiles> all() {
         return list(RepositoryPaths.resolve("testing/released")).stream()
@@ -34,6 +36,10 @@ record RecordedReleaseFiles(Path folder) {
 
     static RecordedReleaseFiles newest() {
         return all().get(all().size() - 1);
+    }
+
+    boolean isNewest() {
+        return equals(newest());
     }
 
     /** Returns the class path of these tests, which has the jars of the current build. */
@@ -79,7 +85,7 @@ record RecordedReleaseFiles(Path folder) {
         return Files.readAllLines(folder.resolve(file));
     }
 
-    /** Unpacks the node directory {@code data/NAME.zip}. */
+    /** Unpacks the node directory or backup folder {@code data/NAME.zip}. */
     void unpack(String name, Path directory) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve("data/" + name + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -96,17 +102,27 @@ record RecordedReleaseFiles(Path folder) {
 
     /** Returns the command line that starts this release's clone. */
     List<String> cloneCommand() throws IOException {
-        return cloneCommand(List.of());
+        return javaCommand(classPath(), CLONE);
     }
 
     /**
      * Returns the command line that starts this release's clone, log store and transport on the current API and engine.
      */
     List<String> cloneCommandOnCurrentEngine() throws IOException {
-        return cloneCommand(List.of("raft-api", "raft-core"));
+        return javaCommand(classPathOnCurrentEngine(), CLONE);
     }
 
-    private List<String> cloneCommand(List<String> currentArtifacts) throws IOException {
+    /** Returns this release's jars, and the libraries of its clone. */
+    List<Path> classPath() throws IOException {
+        return classPath(List.of());
+    }
+
+    /** Like {@link #classPath()}, with the current API and engine. */
+    List<Path> classPathOnCurrentEngine() throws IOException {
+        return classPath(List.of("raft-api", "raft-core"));
+    }
+
+    private List<Path> classPath(List<String> currentArtifacts) throws IOException {
         List<Path> jars = new ArrayList<>();
         for (Path jar : files("jars")) {
             String artifactId = baseName(jar);
@@ -121,13 +137,17 @@ record RecordedReleaseFiles(Path folder) {
             }
             jars.add(jar);
         }
+        return jars;
+    }
+
+    static List<String> javaCommand(List<Path> jars, String mainClass) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(NodeProcess.FAST_START_JVM_FLAGS.split(" ")));
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("-cp");
         command.add(jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-        command.add("dev.huck.example.clone.Clone");
+        command.add(mainClass);
         return command;
     }
 

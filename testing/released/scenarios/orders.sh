@@ -1,0 +1,61 @@
+# shellcheck shell=bash
+# Writes the test data of the typed service in Orders.java. Sourced by testing/released/make, which defines the functions used here.
+
+# order_request CUSTOMER COUNT [NOTE]: prints a Request. Only version 2 has the note.
+order_request() {
+  echo "{\"customer\":\"$1\",${3:+\"note\":\"$3\",}\"items\":[{\"article\":\"pen\",\"count\":$2,\"price\":1.50}]}"
+}
+
+# logged_error PATTERN COMMAND…: sends a write that must fail, in a session. The session repeats the reply that the write got when it
+# was applied, so the test compares the error that the replay of the log produces.
+logged_error() {
+  local session
+  session=$(reply RAFT SESSION OPEN)
+  # shellcheck disable=SC2053 # $1 is a pattern.
+  [[ $(reply RAFT SESSION DO "$session" 1 1 "${@:2}" 2>&1) == $1 ]] || fail "did not fail with $1: ${*:2}"
+  query RAFT SESSION DO "$session" 1 1 "${@:2}"
+}
+
+# Writes what version 1 of the service has, for the customer $1.
+write_orders_1() {
+  local number session
+  ask RESTOCK pen 10
+  ask PLACE "$(order_request "$1" 1)" '"2030-05-17"'
+  number=$(reply PLACE "$(order_request "$1" 2)")
+  ask SHIP "$number" POST
+  session=$(reply RAFT SESSION OPEN)
+  ask RAFT SESSION DO "$session" 1 1 PLACE "$(order_request "$1" 3)"
+  query RAFT SESSION DO "$session" 1 1 PLACE "$(order_request "$1" 3)"
+  # A declared exception, without and with a session, and an undeclared exception.
+  fails PLACE "$(order_request "$1" 1000)"
+  logged_error 'OUTOFSTOCK *' PLACE "$(order_request "$1" 2000)"
+  fails SHIP 0 POST
+}
+
+# Writes what version 2 has added, for the customer $1.
+write_orders_2() {
+  local number
+  number=$(reply PLACE "$(order_request "$1" 1 urgent)")
+  ask SHIP "$number" COURIER
+  ask CANCEL "$(reply PLACE "$(order_request "$1" 1)")"
+}
+
+# Uses a method, a component and a constant of version 2 while version 1 is in use. These writes are logged, and refused when applied.
+write_orders_too_early() {
+  fails CANCEL 1
+  logged_error 'ERR unknown command*' CANCEL 1
+  logged_error '*invalid in version 1*' PLACE "$(order_request early 1 urgent)"
+  logged_error '*invalid in version 1*' SHIP 1 COURIER
+}
+
+query_orders() {
+  query ORDERS OPEN
+  query ORDERS SHIPPED
+  query ORDER 1
+  query ORDER 0
+  query STOCK
+  query HISTORY
+  update PLACE "$(order_request later 1)"
+  update PLACE "$(order_request later 1000)"
+  update ACTIVEVERSION
+}

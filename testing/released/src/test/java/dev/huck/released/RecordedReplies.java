@@ -1,0 +1,66 @@
+package dev.huck.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.huck.harness.Await;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RespTestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a node's replies with those in a release's {@code data/NAME.txt}. */
+final class RecordedReplies {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    /** {@code redis-cli --json} prints this before the text of an error reply. */
+    private static final String ERROR = "error:";
+
+    private RecordedReplies() {}
+
+    /** Describes a node with the id and options that {@code testing/released/make} has used. */
+    static NodeProcess node(Path folder, int port) {
+        return new NodeProcess(folder.resolve("node" + port), port, List.of("-n", "a", "--session-expiry", "87600h"));
+    }
+
+    static void start(NodeProcess node) throws Exception {
+        node.start();
+        Await.until("the node to be ready", () -> "OK".equals(node.ask("RAFT", "READY", "GROUPS")));
+    }
+
+    /** Sends the commands on one connection, because some of them select a group. */
+    static void compare(RecordedReleaseFiles release, String name, NodeProcess node) throws IOException {
+        List<String> lines = release.lines("data/" + name + ".txt");
+        assertFalse(lines.isEmpty(), name);
+        try (RespTestClient client = new RespTestClient(node.port())) {
+            for (int i = 0; i < lines.size(); i += 2) {
+                Object[] command = lines.get(i).substring("> ".length()).split(" ");
+                assertEquals(
+                        withoutTimeLeft(normalize(lines.get(i + 1))),
+                        withoutTimeLeft(format(client.call(command))),
+                        release + " " + name + " " + lines.get(i));
+            }
+        }
+    }
+
+    private static String normalize(String recorded) throws IOException {
+        return recorded.startsWith(ERROR)
+                ? ERROR + JSON.readTree(recorded.substring(ERROR.length()))
+                : JSON.readTree(recorded).toString();
+    }
+
+    private static String format(@Nullable Object reply) throws IOException {
+        return reply instanceof RespTestClient.ErrorReply error
+                ? ERROR + JSON.writeValueAsString(error.message())
+                : JSON.writeValueAsString(reply);
+    }
+
+    /**
+     * Removes the remaining seconds of coordinator sessions from a reply, because they count down while the test runs.
+     */
+    private static String withoutTimeLeft(String reply) {
+        return reply.replaceAll("\"left\",\\d+", "\"left\"");
+    }
+}

@@ -1,0 +1,197 @@
+package dev.huck.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.huck.harness.Await;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.ProgramResult;
+import dev.huck.harness.RespTestClient;
+import dev.huck.raft.testkit.cluster.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs the typed service of {@code scenarios/Orders.java}, as it was compiled against a release, on the current build and
+ * with that release's data. The service has the versions 1 and 2.
+ */
+class TypedServiceCompatibilityIT {
+    private static final String MAIN_CLASS = "dev.huck.released.orders.Orders";
+
+    @TempDir
+    Path folder;
+
+    static List<RecordedReleaseFiles> releases() {
+        return RecordedReleaseFiles.all().stream()
+                .filter(release -> release.has("programs/orders-1.jar"))
+                .toList();
+    }
+
+    /** The log has writes of both versions, writes that threw, and writes that were refused when they were applied. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void logOfAnUpgradeIsReplayedWithTheSameResults(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, 2))) {
+            open(release, "orders-upgraded", node);
+            assertEquals(0, node.terminate(), node.stderr());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    @Tag("ci")
+    void snapshotWithAdditionsIsRestoredAndTheProxyWorks(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, 2))) {
+            open(release, "orders-2", node);
+            assertCustomerOutput(release, 2, node, RecordedReleaseFiles.currentClassPath());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    @Tag("ci")
+    void directoryOfVersion1IsOpenedAndThenUpgraded(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, 1))) {
+            open(release, "orders-1", node);
+            Object history = node.ask("HISTORY");
+            assertEquals(0, node.terminate(), node.stderr());
+
+            RecordedReplies.start(node.program(onCurrentBuild(release, 2)));
+            Await.until("version 2", () -> Long.valueOf(2).equals(node.ask("ACTIVEVERSION")));
+            assertEquals(history, node.ask("HISTORY"));
+            assertEquals(1L, node.ask("CANCEL", 1));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    @Tag("ci")
+    void archivedLogOfAnUpgradeIsRestored(RecordedReleaseFiles release) throws Exception {
+        Path backups = folder.resolve("backups");
+        release.unpack("orders-archive", backups);
+        try (NodeProcess node = node(onCurrentBuild(release, 2)).withOption("--restore", backups.toString())) {
+            RecordedReplies.start(node);
+            RecordedReplies.compare(release, "orders-archive", node);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    @Tag("long")
+    void releasedLibrariesAndClientRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
+        List<Path> libraries = withJsonAndClientLibraries(release.classPathOnCurrentEngine());
+        try (NodeProcess node = node(command(release, 2, libraries, MAIN_CLASS))) {
+            open(release, "orders-upgraded", node);
+        }
+        try (NodeProcess node = node(onCurrentBuild(release, 1))) {
+            open(release, "orders-1", node);
+            assertCustomerOutput(release, 1, node, withJsonAndClientLibraries(release.classPath()));
+        }
+    }
+
+    /** Huck and the service are upgraded in one step, so the released and the current build apply the same entries. */
+    @Test
+    @Tag("long")
+    void nodesOfTheNewestReleaseAndTheCurrentBuildAgree() throws Exception {
+        RecordedReleaseFiles release = RecordedReleaseFiles.newest();
+        List<String> released = command(release, 1, withJsonAndClientLibraries(release.classPath()), MAIN_CLASS);
+        // With low consistency, each node answers a read from the data that it has computed itself.
+        List<String> options = new ArrayList<>(ClusterProcesses.LONG_TIMEOUTS);
+        options.addAll(List.of("--consistency", "low"));
+        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess old = cluster.prepare(options).program(released).start();
+            List<String> joining = List.of("-j", old.address(), "--consistency", "low");
+            NodeProcess updated =
+                    cluster.prepare(joining).program(onCurrentBuild(release, 2)).start();
+            cluster.prepare(joining).program(released).start();
+            cluster.awaitVoters(3);
+
+            for (NodeProcess node : List.of(old, updated)) {
+                Await.until(node.address() + " to lead", () -> {
+                    NodeProcess leader = cluster.awaitLeader();
+                    return leader == node || "OK".equals(leader.ask("RAFT", "TRANSFER", node.address()));
+                });
+                runCustomer(release, 1, node, RecordedReleaseFiles.currentClassPath());
+                assertInstanceOf(RespTestClient.ErrorReply.class, updated.ask("CANCEL", 1));
+                assertInstanceOf(RespTestClient.ErrorReply.class, updated.ask("SHIP", 1, "COURIER"));
+            }
+            assertNodesAgree(cluster);
+
+            for (NodeProcess node : cluster.others(updated)) {
+                assertEquals(0, node.terminate(), node.stderr());
+                node.program(onCurrentBuild(release, 2)).start();
+                cluster.awaitCaughtUp();
+            }
+            Await.until("version 2", () -> Long.valueOf(2).equals(updated.ask("ACTIVEVERSION")));
+            assertEquals(1L, updated.askWithRetry("CANCEL", 1));
+            assertNodesAgree(cluster);
+        }
+    }
+
+    private static void assertNodesAgree(ClusterProcesses cluster) throws Exception {
+        cluster.awaitCaughtUp();
+        NodeProcess leader = cluster.awaitLeader();
+        for (NodeProcess node : cluster.nodes()) {
+            assertEquals(leader.ask("HISTORY"), node.ask("HISTORY"));
+            assertEquals(leader.ask("ORDERS", "SHIPPED"), node.ask("ORDERS", "SHIPPED"));
+            assertFalse(node.stderr().contains("differ"), node.stderr());
+        }
+    }
+
+    private NodeProcess node(List<String> command) throws IOException {
+        return RecordedReplies.node(folder, Ports.free()).program(command);
+    }
+
+    private static void open(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
+        release.unpack(name, node.data());
+        RecordedReplies.start(node);
+        RecordedReplies.compare(release, name, node);
+    }
+
+    private void assertCustomerOutput(RecordedReleaseFiles release, int version, NodeProcess node, List<Path> libraries)
+            throws Exception {
+        assertEquals(
+                release.lines("data/orders-" + version + "-customer.txt"),
+                runCustomer(release, version, node, libraries));
+    }
+
+    /** Runs the service's client, and returns what it prints, without the log messages of its libraries. */
+    private List<String> runCustomer(RecordedReleaseFiles release, int version, NodeProcess node, List<Path> libraries)
+            throws Exception {
+        List<String> command = new ArrayList<>(command(release, version, libraries, MAIN_CLASS + "$Customer"));
+        command.add(node.address());
+        ProgramResult result = ProgramResult.of(folder, command);
+        assertEquals(0, result.code(), result.err());
+        return result.out().lines().filter(line -> line.startsWith("result ")).toList();
+    }
+
+    private static List<String> onCurrentBuild(RecordedReleaseFiles release, int version) {
+        return command(release, version, RecordedReleaseFiles.currentClassPath(), MAIN_CLASS);
+    }
+
+    private static List<String> command(
+            RecordedReleaseFiles release, int version, List<Path> libraries, String mainClass) {
+        List<Path> jars = new ArrayList<>(libraries);
+        jars.add(release.folder().resolve("programs/orders-" + version + ".jar"));
+        return RecordedReleaseFiles.javaCommand(jars, mainClass);
+    }
+
+    /** A release's {@code libraries.txt} lists only the clone's libraries, so the others come from the current build. */
+    private static List<Path> withJsonAndClientLibraries(List<Path> released) {
+        List<Path> jars = new ArrayList<>(released);
+        RecordedReleaseFiles.currentClassPath().stream()
+                .filter(jar ->
+                        jar.getFileName().toString().matches("(jackson|lettuce|netty|react|redis-authx).*\\.jar"))
+                .forEach(jars::add);
+        return jars;
+    }
+}
