@@ -62,7 +62,8 @@ record ClusterGroups(GroupHost host) implements Groups {
         try {
             StateMachineRunner runner = home().runner();
             return DeadlockCheckedFuture.of(
-                    change.apply(host.runtime().admin), () -> runner.isOnEngineThread() || host.isOnGroupThread());
+                    change.apply(host.runtime().admin),
+                    () -> runner.health().isOnEngineThread() || host.isOnGroupThread());
         } catch (HuckException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -15,7 +15,7 @@ import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.routing.ShardLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
-import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.apply.StateMachineStartup;
 import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
@@ -98,7 +98,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     GroupNode node() {
         GroupNode started = node;
         if (started == null) {
-            throw new HuckException.Busy(StateMachineRunner.STARTING_ERROR);
+            throw new HuckException.Busy(StateMachineStartup.STARTING_ERROR);
         }
         return started;
     }

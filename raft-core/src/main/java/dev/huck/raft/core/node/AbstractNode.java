@@ -133,7 +133,7 @@ public abstract class AbstractNode implements Node, Gateway {
     public final boolean isProgramAnnounced() {
         NodeStatus status = status();
         VersionRange own = clients().runner().versions();
-        return clients().runner().isSchemaAnnounced()
+        return clients().runner().persistence().isSchemaAnnounced()
                 && status.members().stream()
                         .anyMatch(member -> member.storeId() == status.storeId()
                                 && (member.machine().equals(own)
@@ -301,7 +301,8 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public CompletionStage<Long> snapshot() {
-        return DeadlockCheckedFuture.of(currentCluster().snapshot(), clients().runner()::isOnEngineThread);
+        return DeadlockCheckedFuture.of(
+                currentCluster().snapshot(), clients().runner().health()::isOnEngineThread);
     }
 
     @Override
@@ -311,13 +312,13 @@ public abstract class AbstractNode implements Node, Gateway {
 
     /** Returns a copy of a stage that the event loop completes; the event loop itself can't wait for the copy. */
     protected final <T> CompletionStage<T> checked(CompletionStage<T> stage) {
-        return DeadlockCheckedFuture.of(stage, clients().runner()::isOnEventLoop);
+        return DeadlockCheckedFuture.of(stage, clients().runner().health()::isOnEventLoop);
     }
 
     // ---- stopping
 
     private boolean isOnNeededThread() {
-        return clients().runner().isOnEngineThread() || groupHost.isOnGroupThread();
+        return clients().runner().health().isOnEngineThread() || groupHost.isOnGroupThread();
     }
 
     @Override

@@ -130,7 +130,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
 
     /** Whether the transport has been started, but {@link #start} has not been called yet. Thread-safe. */
     public boolean isStarting() {
-        return runner().isStarting();
+        return runner().startup().isStarting();
     }
 
     /**
@@ -139,7 +139,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      */
     @Nullable
     NodeStatus startupStatus() {
-        NodeStatus status = runner().startupStatus();
+        NodeStatus status = runner().startup().status();
         return status != null && machines.isClosed()
                 ? NodeStatusReports.startupStatus(status.id(), status.storeId(), Role.SHUTDOWN)
                 : status;
@@ -148,7 +148,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     /** Starts serving all commands, once the engine exists. */
     public void start(Gateway gateway) {
         if (isStarting()) {
-            runner().finishStartup();
+            runner().startup().finish();
         } else {
             host.transport().start(gateway);
         }
@@ -254,7 +254,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         backups = openBackups(cluster, opened.runner());
         if (backups != null) {
             opened.runner().onCommitted(backups::onCommitted);
-            opened.runner().onOutcomes(backups::onOutcomes);
+            opened.runner().persistence().onOutcomes(backups::onOutcomes);
         }
         boot.accept(opened.runner());
         return opened.runner();
@@ -318,12 +318,12 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return context().pubSub().listen(channel, new MessageListener() {
             @Override
             public void received(byte[] message) {
-                runner().runCallback(() -> listener.received(message));
+                runner().health().runCallback(() -> listener.received(message));
             }
 
             @Override
             public void missed() {
-                runner().runCallback(listener::missed);
+                runner().health().runCallback(listener::missed);
             }
         });
     }

@@ -21,7 +21,7 @@ final class MachineMetricsReader {
     private @Nullable CompletableFuture<List<Metric>> pending;
 
     synchronized CompletionStage<List<Metric>> read(StateMachineRunner runner, Supplier<Machine> machine) {
-        if (runner.isStarting() || runner.isLoadingSnapshot()) {
+        if (runner.startup().isStarting() || runner.persistence().isLoadingSnapshot()) {
             return CompletableFuture.completedFuture(List.of());
         }
         CompletableFuture<List<Metric>> read = pending;
@@ -33,7 +33,7 @@ final class MachineMetricsReader {
             runner.execute(() -> {
                 clearPending();
                 List<Metric> metrics = measure(machine.get());
-                runner.runCallback(() -> started.complete(metrics));
+                runner.health().runCallback(() -> started.complete(metrics));
             });
         }
         return read.copy();

@@ -6,7 +6,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
-import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.apply.StateMachineStartup;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +55,6 @@ record StartingClusterAdmin(NodeStatus status, ProcessResources host) implements
     }
 
     private static <T> CompletionStage<T> rejected() {
-        return CompletableFuture.failedFuture(new HuckException.Rejected(StateMachineRunner.STARTING_ERROR));
+        return CompletableFuture.failedFuture(new HuckException.Rejected(StateMachineStartup.STARTING_ERROR));
     }
 }

@@ -234,7 +234,7 @@ public final class CommandProcessingFixture {
      */
     public LogEntry commit(QueuedClientCommand... operations) {
         LogEntry entry = entry(
-                Arrays.stream(operations).map(o -> o.command).toList(),
+                Arrays.stream(operations).map(o -> o.command()).toList(),
                 Arrays.stream(operations).map(QueuedClientCommand::origin).toList());
         machines.apply(List.of(entry), List.<QueuedClientCommand[]>of(operations));
         return entry;
@@ -244,10 +244,16 @@ public final class CommandProcessingFixture {
      * Commits one entry from another node that is the leader, with the commands of operations that this node forwarded.
      */
     public LogEntry commitForwarded(QueuedClientCommand... operations) {
-        List<Command> commands = Arrays.stream(operations).map(o -> o.command).toList();
+        List<Command> commands = Arrays.stream(operations).map(o -> o.command()).toList();
         List<CommandOrigin> origins =
                 Arrays.stream(operations).map(QueuedClientCommand::origin).toList();
         return commitElsewhere(LogEntryCodec.commands(1000 * (last + 1), 77 * last, commands, origins));
+    }
+
+    /** Commits the entry of a forwarded operation that is already answered, and so no longer has its command. */
+    public void commitAnswered(QueuedClientCommand operation, Command command) {
+        commitElsewhere(LogEntryCodec.commands(
+                1000 * (last + 1), 77 * last, List.of(command), Arrays.asList(operation.origin())));
     }
 
     /** Starts a new term and commits its no-op entry. */
@@ -292,7 +298,7 @@ public final class CommandProcessingFixture {
     /** Commits all submitted writes as one entry; submitted reads stay queued in the fake replicator. */
     public LogEntry commitAll() {
         List<QueuedClientCommand> writes = new ArrayList<>(loop.submitted);
-        writes.removeIf(operation -> operation.kind != QueuedClientCommand.OperationType.WRITE);
+        writes.removeIf(operation -> !operation.isWrite());
         loop.submitted.removeAll(writes);
         return commit(writes.toArray(new QueuedClientCommand[0]));
     }

@@ -13,6 +13,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.DataInput;
 import java.io.IOException;
@@ -161,7 +162,7 @@ public abstract class QueueMachineTestBase {
         shell.manualThread.run();
         while (!shell.loop.submitted.isEmpty()) {
             List<QueuedClientCommand> reads = new ArrayList<>(shell.loop.submitted);
-            reads.removeIf(operation -> operation.kind != QueuedClientCommand.OperationType.READ);
+            reads.removeIf(operation -> !(operation instanceof QueuedRead));
             shell.loop.submitted.removeAll(reads);
             shell.machines.readReady(reads, shell.machines.appliedIndex(), 0);
             if (!shell.loop.submitted.isEmpty()) {

@@ -53,7 +53,7 @@ public final class DirectoryClient {
 
     /** Returns a stage that completes when a group's state on this node has all acknowledged writes. */
     CompletionStage<Void> catchUp(StateMachineRunner group) {
-        return group.readBarrier(4 * settings().electionMaxNanos());
+        return group.readBarrier().passWithin(4 * settings().electionMaxNanos());
     }
 
     /**

@@ -12,7 +12,7 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,9 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /**
  * The follower's side of command forwarding. It sends its clients' commands to the leader over one link, in order and
@@ -61,16 +59,11 @@ public final class ForwardingClient {
     private static final byte[] LEADER_CHANGED_REPLY = ReplyCodec.encoded(ReplicationErrors.LEADER_CHANGED);
 
     private final NodeEnvironment environment;
-    private final EventThread thread;
     private final Raft raft;
     private final ConsensusLimits limits;
     private final Consumer<ForwardingMessage> send;
-    private final BiConsumer<List<ClientRequest>, String> fail;
-    private final BiConsumer<List<ClientRequest>, RejectionReason> refuse;
-    private final BiConsumer<List<ClientRequest>, Long> unanswered;
-    private final UnaryOperator<List<ClientRequest>> inOrder;
-    private final ReplyHandler relay;
-    private final Consumer<Runnable> eventLoop;
+    private final Listener listener;
+    private final BatchExecutor eventLoop;
     private final long requestTimeoutNanos;
 
     private long term;
@@ -148,33 +141,35 @@ public final class ForwardingClient {
         }
     }
 
-    /** Receives the leader's reply to a forwarded command; an empty reply means that the command is blocked. */
-    public interface ReplyHandler {
-        void answered(ClientRequest request, long index, byte[] reply);
+    /** Receives the outcomes of forwarded commands. */
+    public interface Listener {
+        /** Receives the leader's reply; an empty reply means that the command is blocked. */
+        void relayReply(ClientRequest request, long index, byte[] reply);
+
+        void fail(List<ClientRequest> requests, String error);
+
+        /** Receives commands that the leader has not accepted, and that may therefore be sent again. */
+        void refuse(List<ClientRequest> requests, RejectionReason reason);
+
+        /** Receives commands that the leader of the given term has never answered. */
+        void resolveFromLog(List<ClientRequest> requests, long term);
+
+        /** Hands back the commands that would overtake others of their connection, and returns the rest. */
+        List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests);
     }
 
     public ForwardingClient(
             NodeEnvironment environment,
-            EventThread thread,
             Options options,
             Raft raft,
             Consumer<ForwardingMessage> send,
-            BiConsumer<List<ClientRequest>, String> fail,
-            BiConsumer<List<ClientRequest>, RejectionReason> refuse,
-            BiConsumer<List<ClientRequest>, Long> unanswered,
-            UnaryOperator<List<ClientRequest>> inOrder,
-            ReplyHandler relay,
-            Consumer<Runnable> eventLoop) {
+            Listener listener,
+            BatchExecutor eventLoop) {
         this.environment = environment;
-        this.thread = thread;
         this.raft = raft;
         this.limits = raft.limits();
         this.send = send;
-        this.fail = fail;
-        this.refuse = refuse;
-        this.unanswered = unanswered;
-        this.inOrder = inOrder;
-        this.relay = relay;
+        this.listener = listener;
         this.eventLoop = eventLoop;
         this.requestTimeoutNanos = options.requestTimeout().toNanos();
     }
@@ -209,8 +204,8 @@ public final class ForwardingClient {
         leader = raft.leader();
         sendExpectedAnswers();
         if (!unsent.stream().allMatch(each -> each.request.isInOrder())) {
-            Set<ClientRequest> rest = new HashSet<>(
-                    inOrder.apply(unsent.stream().map(each -> each.request).toList()));
+            Set<ClientRequest> rest = new HashSet<>(listener.returnOutOfOrder(
+                    unsent.stream().map(each -> each.request).toList()));
             unsent.removeIf(each -> !rest.contains(each.request));
         }
         if (unsent.isEmpty()) {
@@ -218,7 +213,7 @@ public final class ForwardingClient {
         }
         if (leader == 0 || leader == raft.storeId()) {
             List<ClientRequest> all = takeUnsent();
-            refuse.accept(all, RejectionReason.NOT_LEADER);
+            listener.refuse(all, RejectionReason.NOT_LEADER);
         } else if (link == 0) {
             open();
         } else {
@@ -240,7 +235,7 @@ public final class ForwardingClient {
             long left = DRAIN_HEARTBEATS * heartbeatNanos();
             drainDeadline = environment.nanoTime() + left;
             if (!sent.isEmpty()) {
-                thread.schedule(left, () -> eventLoop.accept(() -> {})); // each event-loop iteration calls flush()
+                eventLoop.schedule(left, () -> {}); // each event-loop iteration calls flush()
             }
         }
     }
@@ -265,9 +260,8 @@ public final class ForwardingClient {
         send.accept(new ForwardingMessage.OpenLink(raft.storeId(), leader, term, nonce));
         if (!retryScheduled) {
             retryScheduled = true;
-            thread.schedule(
-                    heartbeatNanos(),
-                    () -> eventLoop.accept(() -> retryScheduled = false)); // each event-loop iteration calls flush()
+            eventLoop.schedule(
+                    heartbeatNanos(), () -> retryScheduled = false); // each event-loop iteration calls flush()
         }
     }
 
@@ -376,10 +370,10 @@ public final class ForwardingClient {
         } else if (!request.isWrite() && sender.settledWrites < command.writesBefore) {
             // The leader may have run the read without an earlier write, which this node may yet acknowledge from the
             // log.
-            fail.accept(List.of(request), WRITE_UNRESOLVED);
+            listener.fail(List.of(request), WRITE_UNRESOLVED);
         } else {
             sender.settledWrites += request.isWrite() ? 1 : 0;
-            relay.answered(request, answer.index(), answer.reply());
+            listener.relayReply(request, answer.index(), answer.reply());
         }
     }
 
@@ -401,7 +395,7 @@ public final class ForwardingClient {
             if (abandoned.remove(command.request)) {
                 cancelBlocked(sequence, command);
             } else {
-                relay.answered(command.request, inLog, new byte[0]);
+                listener.relayReply(command.request, inLog, new byte[0]);
             }
         }
     }
@@ -410,7 +404,7 @@ public final class ForwardingClient {
     public void abandoned(ClientRequest request) {
         if (unsent.removeIf(each -> each.request.equals(request))) {
             request.takeOutgoing();
-            fail.accept(List.of(request), NOT_ACCEPTED);
+            listener.fail(List.of(request), NOT_ACCEPTED);
             return;
         }
         for (long sequence : blocked) {
@@ -438,7 +432,7 @@ public final class ForwardingClient {
         ended(command.request.connection(), sequence);
         send.accept(
                 new ForwardingMessage.ClientDisconnected(raft.storeId(), leader, link, command.request.connection()));
-        fail.accept(List.of(command.request), ReplicationErrors.UNKNOWN);
+        listener.fail(List.of(command.request), ReplicationErrors.UNKNOWN);
     }
 
     public void closed(ForwardingMessage.LinkClosed closed) {
@@ -469,7 +463,7 @@ public final class ForwardingClient {
             request.takeOutgoing();
             late.add(request);
         }
-        fail.accept(late, "CLUSTERDOWN the leader could not be reached in time; nothing was done");
+        listener.fail(late, "CLUSTERDOWN the leader could not be reached in time; nothing was done");
         Long oldest = order.peekFirst();
         if (oldest != null && now - Objects.requireNonNull(sent.get(oldest)).deadline > 0) {
             abandonLink();
@@ -479,7 +473,7 @@ public final class ForwardingClient {
     public void stop(String error) {
         stopped = true;
         abandonLink();
-        fail.accept(takeUnsent(), error);
+        listener.fail(takeUnsent(), error);
     }
 
     /**
@@ -527,11 +521,11 @@ public final class ForwardingClient {
         isDraining = false;
         Collections.reverse(left);
         resolveFromLog(left);
-        fail.accept(unknown, ReplicationErrors.UNKNOWN);
-        fail.accept(reads, READ_LOST);
-        fail.accept(never, NOT_ACCEPTED);
+        listener.fail(unknown, ReplicationErrors.UNKNOWN);
+        listener.fail(reads, READ_LOST);
+        listener.fail(never, NOT_ACCEPTED);
         Collections.reverse(again);
-        refuse.accept(again, RejectionReason.NOT_LEADER);
+        listener.refuse(again, RejectionReason.NOT_LEADER);
     }
 
     /** Whether an unanswered command may have changed the state. */
@@ -556,7 +550,7 @@ public final class ForwardingClient {
     private void resolveFromLog(List<ClientRequest> left) {
         if (!left.isEmpty()) {
             left.forEach(ClientRequest::willReturn);
-            unanswered.accept(left, term);
+            listener.resolveFromLog(left, term);
         }
     }
 }

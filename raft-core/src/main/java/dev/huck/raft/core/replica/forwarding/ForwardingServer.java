@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.blocking.BlockedCommandReplyCache;
@@ -48,11 +49,10 @@ public final class ForwardingServer {
     static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
 
     private final NodeEnvironment environment;
-    private final EventThread thread;
     private final Raft raft;
     private final RemoteClientFactory clients;
     private final Consumer<ForwardingMessage> send;
-    private final Consumer<Runnable> eventLoop;
+    private final BatchExecutor eventLoop;
     private final Map<Long, FollowerLink> links = new HashMap<>();
     private @Nullable EventThread submitThread;
 
@@ -133,7 +133,7 @@ public final class ForwardingServer {
                 answers.add(new ForwardedReply(sequence, client.highestIndexShown(), reply));
             }
             if (!answers.isEmpty()) {
-                eventLoop.accept(() -> {
+                eventLoop.execute(() -> {
                     answers.forEach(link.blockedReplies::answered);
                     answer(link, answers);
                 });
@@ -145,7 +145,7 @@ public final class ForwardingServer {
             Long sequence = sequenceNumbers.peek();
             if (sequence != null && sequence != lastReportedBlocked) {
                 lastReportedBlocked = sequence;
-                eventLoop.accept(() -> {
+                eventLoop.execute(() -> {
                     watchFollower(link);
                     answer(link, List.of(link.blockedReplies.waits(sequence, number, command)));
                 });
@@ -165,13 +165,11 @@ public final class ForwardingServer {
 
     public ForwardingServer(
             NodeEnvironment environment,
-            EventThread thread,
             Raft raft,
             RemoteClientFactory clients,
             Consumer<ForwardingMessage> send,
-            Consumer<Runnable> eventLoop) {
+            BatchExecutor eventLoop) {
         this.environment = environment;
-        this.thread = thread;
         this.raft = raft;
         this.clients = clients;
         this.send = send;
@@ -264,7 +262,7 @@ public final class ForwardingServer {
         if (isClosed(link)) {
             closeLink(link);
         } else if (left > 0) {
-            thread.schedule(left, () -> eventLoop.accept(() -> checkFollowerAlive(link)));
+            eventLoop.schedule(left, () -> checkFollowerAlive(link));
         } else {
             link.isWatched = false;
             closeConnections(link, link.blockedReplies.releaseAll());

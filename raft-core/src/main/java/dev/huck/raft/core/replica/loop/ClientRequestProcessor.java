@@ -19,7 +19,7 @@ import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.replica.blocking.BlockedCommandOrderKeeper;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * as possible, and on to the state machine thread with their outcome. Runs only on the event-loop thread, unless stated
  * otherwise.
  */
-public final class ClientRequestProcessor {
+public final class ClientRequestProcessor implements ForwardingClient.Listener {
     private static final int MAX_COMMANDS_PER_ENTRY = 1024;
     /**
      * This many queued writes become an entry without waiting for more. They outweigh an entry's fixed cost, and with
@@ -60,7 +60,6 @@ public final class ClientRequestProcessor {
 
     private final NodeEnvironment environment;
     private final Options options;
-    private final EventThread thread;
     private final Raft raft;
     private final ReplicatedMachine machine;
     private final Supplier<HuckException> notLeader;
@@ -79,7 +78,7 @@ public final class ClientRequestProcessor {
 
     private long recheckAt;
     private List<ClientRequest> reads = new ArrayList<>();
-    private final Consumer<Runnable> eventLoop;
+    private final BatchExecutor eventLoop;
     private boolean sweeping;
     /** The number of the last batch of writes or reads that was passed to the consensus core. */
     private long lastBatch;
@@ -93,31 +92,18 @@ public final class ClientRequestProcessor {
 
     ClientRequestProcessor(
             ProcessResources host,
-            EventThread thread,
             Raft raft,
             ReplicatedMachine machine,
             Supplier<HuckException> notLeader,
-            Consumer<Runnable> eventLoop,
+            BatchExecutor eventLoop,
             Consumer<ForwardingMessage> send) {
         this.environment = host.environment();
         this.options = host.options();
-        this.thread = thread;
         this.raft = raft;
         this.machine = machine;
         this.notLeader = notLeader;
         this.eventLoop = eventLoop;
-        this.forwarder = new ForwardingClient(
-                environment,
-                thread,
-                options,
-                raft,
-                send,
-                this::fail,
-                this::refuse,
-                machine::resolveFromLog,
-                this::returnOutOfOrder,
-                this::relayed,
-                eventLoop);
+        this.forwarder = new ForwardingClient(environment, options, raft, send, this, eventLoop);
         this.refreshDeadline = environment.nanoTime();
         this.groupCommit = new GroupCommit(raft);
         this.largeEntries =
@@ -167,7 +153,7 @@ public final class ClientRequestProcessor {
         if (leaderTerm != 0 && !reorderer.hasBegun(leaderTerm) && options.redirect() == Redirect.FORWARD) {
             long timeout = raft.configuration().settings().electionMinNanos();
             reorderer.begin(leaderTerm, now + timeout);
-            thread.schedule(timeout, () -> eventLoop.accept(() -> {}));
+            eventLoop.schedule(timeout, () -> {});
         }
     }
 
@@ -332,9 +318,9 @@ public final class ClientRequestProcessor {
         if (left > 0 && (!recheckScheduled || now + left - recheckAt < 0)) {
             recheckScheduled = true;
             recheckAt = now + left;
-            thread.schedule(left, () -> {
+            eventLoop.thread().schedule(left, () -> {
                 recheckScheduled = false;
-                eventLoop.accept(() -> {});
+                eventLoop.execute(() -> {});
             });
         }
         return left > 0;
@@ -362,7 +348,8 @@ public final class ClientRequestProcessor {
      * Hands back for a retry the requests that would overtake earlier, already handed-back commands of their
      * connection, and returns the remaining requests.
      */
-    private List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
+    @Override
+    public List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
         if (requests.stream().allMatch(ClientRequest::isInOrder)) {
             return requests;
         }
@@ -380,7 +367,13 @@ public final class ClientRequestProcessor {
         return rest;
     }
 
-    private void relayed(ClientRequest request, long index, byte[] reply) {
+    @Override
+    public void resolveFromLog(List<ClientRequest> requests, long term) {
+        machine.resolveFromLog(requests, term);
+    }
+
+    @Override
+    public void relayReply(ClientRequest request, long index, byte[] reply) {
         machine.relayReply(request, index, reply);
     }
 
@@ -461,8 +454,7 @@ public final class ClientRequestProcessor {
     private void onRefreshRejected() {
         refreshBatch = 0;
         if (environment.nanoTime() - refreshDeadline < 0 && !stopped) {
-            thread.schedule(
-                    raft.configuration().settings().heartbeatNanos(), () -> eventLoop.accept(this::requestCommitIndex));
+            eventLoop.schedule(raft.configuration().settings().heartbeatNanos(), this::requestCommitIndex);
         }
     }
 
@@ -514,7 +506,7 @@ public final class ClientRequestProcessor {
     private void scheduleTimeoutCheck() {
         if (!sweeping) {
             sweeping = true;
-            thread.schedule(TIMEOUT_CHECK_NANOS, () -> {
+            eventLoop.thread().schedule(TIMEOUT_CHECK_NANOS, () -> {
                 sweeping = false;
                 long now = environment.nanoTime();
                 fail(pending.overdueWrites(now), ReplicationErrors.UNKNOWN);
@@ -529,14 +521,16 @@ public final class ClientRequestProcessor {
         }
     }
 
-    private void fail(List<ClientRequest> requests, String error) {
+    @Override
+    public void fail(List<ClientRequest> requests, String error) {
         if (!requests.isEmpty()) {
             machine.fail(requests, error);
         }
     }
 
     /** Hands rejected commands back for a retry if another attempt can succeed; otherwise fails them with an error. */
-    private void refuse(List<ClientRequest> requests, RejectionReason reason) {
+    @Override
+    public void refuse(List<ClientRequest> requests, RejectionReason reason) {
         boolean retries = reason == RejectionReason.NOT_LEADER
                 && !stopped
                 && !isRemoved(raft.configuration(), raft.storeId())

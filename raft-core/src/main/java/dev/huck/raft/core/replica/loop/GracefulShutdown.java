@@ -4,6 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.membership.LeadershipTransfers;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +24,11 @@ final class GracefulShutdown {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final NodeEnvironment environment;
-    private final EventThread thread;
-    private final Consumer<Runnable> eventLoop;
+    private final BatchExecutor eventLoop;
     private final Raft raft;
     private final LeadershipTransfers transfers;
     private final ClientConnections clients;
-    private final BooleanSupplier isIdle;
+    private final ClientRequestProcessor requests;
     private final ReplicatedMachine machine;
     private final LogWriter writer;
     private final Runnable closeFiles;
@@ -50,30 +49,23 @@ final class GracefulShutdown {
         boolean hasUnansweredCommands();
     }
 
-    /**
-     * @param thread the event-loop thread
-     * @param eventLoop runs a task in an event-loop iteration
-     * @param isIdle tells whether no command is in progress on the event-loop thread
-     * @param closeFiles closes the components that access files other than the log
-     */
+    /** @param closeFiles closes the components that access files other than the log */
     GracefulShutdown(
             NodeEnvironment environment,
-            EventThread thread,
-            Consumer<Runnable> eventLoop,
+            BatchExecutor eventLoop,
             Raft raft,
             LeadershipTransfers transfers,
             ClientConnections clients,
-            BooleanSupplier isIdle,
+            ClientRequestProcessor requests,
             ReplicatedMachine machine,
             LogWriter writer,
             Runnable closeFiles) {
         this.environment = environment;
-        this.thread = thread;
         this.eventLoop = eventLoop;
         this.raft = raft;
         this.transfers = transfers;
         this.clients = clients;
-        this.isIdle = isIdle;
+        this.requests = requests;
         this.machine = machine;
         this.writer = writer;
         this.closeFiles = closeFiles;
@@ -84,7 +76,7 @@ final class GracefulShutdown {
      * event-loop thread.
      */
     void begin(Runnable then) {
-        eventLoop.accept(() -> {
+        eventLoop.execute(() -> {
             isInProgress = true;
             handOver(nextDeadline(), then);
         });
@@ -117,7 +109,7 @@ final class GracefulShutdown {
         CompletionStage<Void> gone = leader == 0 || leader == raft.storeId()
                 ? CompletableFuture.completedFuture(null)
                 : clients.move(leader);
-        gone.thenRun(() -> eventLoop.accept(() -> {
+        gone.thenRun(() -> eventLoop.execute(() -> {
             clients.stop();
             drain(nextDeadline(), then);
         }));
@@ -126,11 +118,11 @@ final class GracefulShutdown {
     private void drain(long deadline, Runnable then) {
         // This node may have been elected again meanwhile. Commands may also be waiting for a leader on other threads.
         boolean idle = !transferIfLeader()
-                && isIdle.getAsBoolean()
+                && requests.isIdle()
                 && !clients.hasUnansweredCommands()
                 && !machine.hasPendingDeliveryAcks();
         if (idle || environment.nanoTime() - deadline > 0) {
-            thread.execute(then);
+            eventLoop.thread().execute(then);
         } else {
             pollLater(() -> drain(deadline, then));
         }
@@ -150,7 +142,7 @@ final class GracefulShutdown {
     }
 
     private void pollLater(Runnable task) {
-        thread.schedule(POLL_INTERVAL_NANOS, () -> eventLoop.accept(task));
+        eventLoop.schedule(POLL_INTERVAL_NANOS, task);
     }
 
     /**
@@ -161,7 +153,7 @@ final class GracefulShutdown {
     void close(Consumer<@Nullable HuckException> end) {
         AtomicBoolean ended = new AtomicBoolean();
         AtomicBoolean machineEnded = new AtomicBoolean();
-        EventThread.Timer late = thread.schedule(CLOSE_TIMEOUT_NANOS, () -> {
+        EventThread.Timer late = eventLoop.thread().schedule(CLOSE_TIMEOUT_NANOS, () -> {
             if (ended.compareAndSet(false, true)) {
                 end.accept(new HuckException.StorageFailed(
                         "ERR " + (machineEnded.get() ? "the log's disk" : "the machine") + " has not answered for "
@@ -176,7 +168,7 @@ final class GracefulShutdown {
             writer.close(() -> {
                 late.cancel();
                 closeFiles.run();
-                thread.close();
+                eventLoop.thread().close();
                 if (ended.compareAndSet(false, true)) {
                     end.accept(null);
                 }

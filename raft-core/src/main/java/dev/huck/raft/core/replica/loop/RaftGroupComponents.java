@@ -9,9 +9,11 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
+import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -117,6 +119,7 @@ final class RaftGroupComponents {
         this.failed = failed;
         this.thread = thread;
         this.mailbox = mailbox;
+        BatchExecutor batches = new BatchExecutor(thread, mailbox::post);
         this.wakeups = new EventLoopWakeupBatcher(mailbox);
         NodeRecord known = log.record();
         this.peers = new PeerMessenger(
@@ -133,14 +136,7 @@ final class RaftGroupComponents {
         this.inboundLimiter =
                 new InboundMessageLimiter(limits.windowMemory(), host.budget().limit());
         this.snapshotCoordinator = new SnapshotCoordinator(
-                environment,
-                options,
-                snapshots,
-                host.files(),
-                limits.chunkBytes(),
-                machine,
-                mailbox::post,
-                mailbox::post);
+                environment, options, snapshots, host.files(), limits.chunkBytes(), machine, mailbox::post, batches);
         RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
         this.startupEvents = log.events();
         this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);
@@ -167,7 +163,7 @@ final class RaftGroupComponents {
                 writer::changeRecord,
                 peers,
                 duplicateDetector,
-                mailbox::post,
+                batches,
                 message -> loop.step(new RaftEvent.MessageReceived(message)));
         this.peers.setRunIdLookup(incarnations::runIdOf);
         this.peers.setConfiguration(raft.configuration());
@@ -178,10 +174,9 @@ final class RaftGroupComponents {
                 record.address(),
                 options.learner() ? Member.VotingStatus.LEARNER : Member.VotingStatus.JOINING,
                 versions);
-        this.membershipRequests =
-                new MembershipRequestHandler(thread, peers, self, loop::step, mailbox::post, raft::isResponsive);
-        this.registration = new SelfRegistration(
-                environment, thread, peers, self, () -> RaftStatusView.of(raft), loop::propose, failed);
+        this.membershipRequests = new MembershipRequestHandler(peers, self, loop::step, batches, raft::isResponsive);
+        this.registration =
+                new SelfRegistration(environment, thread, peers, self, new RegistrationHost(raft, loop, failed));
         this.bootstrap = new ClusterBootstrap(
                 environment,
                 thread,
@@ -201,20 +196,18 @@ final class RaftGroupComponents {
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
         this.peerTransports = new PeerTransportCaller(host, thread, peers);
-        this.requests = new ClientRequestProcessor(
-                host, thread, raft, machine, this::notLeaderError, mailbox::post, peers::send);
+        this.requests = new ClientRequestProcessor(host, raft, machine, this::notLeaderError, batches, peers::send);
         // Answers also go to the follower's last seen address, so a follower that has moved receives them before the
         // configuration is updated.
         this.forwardServer = new ForwardingServer(
-                environment, thread, raft, machine::connect, answer -> peers.send(answer.to(), answer), mailbox::post);
+                environment, raft, machine::connect, answer -> peers.send(answer.to(), answer), batches);
         this.shutdown = new GracefulShutdown(
                 environment,
-                thread,
-                mailbox::post,
+                batches,
                 raft,
                 transfers,
                 new ShutdownClientDrainer(host.transport(), peers, host.budget()),
-                requests::isIdle,
+                requests,
                 machine,
                 writer,
                 this::closeFiles);
@@ -231,5 +224,23 @@ final class RaftGroupComponents {
     private void closeFiles() {
         salvagedTailReader.close();
         snapshotCoordinator.close();
+    }
+
+    private record RegistrationHost(Raft raft, RaftEventLoop loop, Consumer<Throwable> failed)
+            implements SelfRegistration.Host {
+        @Override
+        public RaftStatusView status() {
+            return RaftStatusView.of(raft);
+        }
+
+        @Override
+        public void propose(ConfigurationChange change) {
+            loop.propose(change);
+        }
+
+        @Override
+        public void stop(Throwable failure) {
+            failed.accept(failure);
+        }
     }
 }

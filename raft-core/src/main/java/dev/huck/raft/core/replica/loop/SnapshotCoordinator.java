@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -33,7 +34,7 @@ final class SnapshotCoordinator {
     private final int chunkBytes;
     private final ReplicatedMachine machine;
     private final Consumer<RaftEvent> events;
-    private final Consumer<Runnable> loop;
+    private final Executor loop;
     private final List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
     private final NodeEnvironment environment;
     /** Limits the rate at which snapshots are sent. Used only on the file thread. */
@@ -58,7 +59,7 @@ final class SnapshotCoordinator {
             int chunkBytes,
             ReplicatedMachine machine,
             Consumer<RaftEvent> events,
-            Consumer<Runnable> loop) {
+            Executor loop) {
         long bytesPerSecond = options.snapshotBytesPerSecond();
         this.options = options;
         this.intervalBytes = options.snapshotIntervalBytes(files.newestBytes());
@@ -157,7 +158,7 @@ final class SnapshotCoordinator {
         try {
             SnapshotStore.SnapshotChunk chunk = files.read(read.position(), read.offset(), chunkBytes);
             if (chunk == null && machine.isOnDisk()) {
-                loop.accept(() -> {
+                loop.execute(() -> {
                     pendingReads.add(read);
                     captureIfAwaited();
                 });
@@ -183,7 +184,7 @@ final class SnapshotCoordinator {
         } catch (IOException e) {
             // The damaged snapshot has been set aside. The consensus core asks again later, when a new snapshot exists.
             LOG.warn("can't read a snapshot to send to a peer; taking a new one: {}", e.getMessage());
-            loop.accept(this::capture);
+            loop.execute(this::capture);
             events.accept(emptyChunk(read));
         }
     }
@@ -208,7 +209,7 @@ final class SnapshotCoordinator {
                     published == null ? null : published.configuration(),
                     published == null ? 0 : published.stamp()));
             if (published != null && options.snapshotIntervalBytes(published.length()) > options.snapshotEveryBytes()) {
-                loop.accept(this::updateInterval);
+                loop.execute(this::updateInterval);
             }
         } catch (IOException e) {
             // No chunk was acknowledged, and the previous state is intact. The leader restarts the transfer; the disk

@@ -15,7 +15,7 @@ import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -45,11 +45,10 @@ public final class MembershipRequestHandler {
 
     private static final long INVITE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final EventThread thread;
     private final PeerMessenger peers;
     private final Member self;
     private final Consumer<RaftEvent> core;
-    private final Consumer<Runnable> eventLoop;
+    private final BatchExecutor eventLoop;
     private final LongPredicate isResponsive;
     private final Map<Long, Consumer<RaftEffect.MembershipChangeEnded>> changes = new HashMap<>();
     /** Pending requests by the address of an invited node. */
@@ -62,17 +61,14 @@ public final class MembershipRequestHandler {
     /**
      * @param self this node's description of itself
      * @param core passes an event to the consensus core, within the current event-loop iteration
-     * @param eventLoop runs a task in a later event-loop iteration
      * @param isResponsive tells whether a member responds to this node as its leader
      */
     public MembershipRequestHandler(
-            EventThread thread,
             PeerMessenger peers,
             Member self,
             Consumer<RaftEvent> core,
-            Consumer<Runnable> eventLoop,
+            BatchExecutor eventLoop,
             LongPredicate isResponsive) {
-        this.thread = thread;
         this.peers = peers;
         this.self = self;
         this.core = core;
@@ -241,7 +237,7 @@ public final class MembershipRequestHandler {
                         Long.toHexString(lost.storeId()),
                         newcomer.address());
                 // The next change must start in a later event-loop iteration.
-                eventLoop.accept(() -> admit(newcomer, new ConfigurationChange.Add(newcomer)));
+                eventLoop.execute(() -> admit(newcomer, new ConfigurationChange.Add(newcomer)));
             } else {
                 reply(newcomer, false, String.valueOf(problem.getMessage()));
             }
@@ -321,7 +317,7 @@ public final class MembershipRequestHandler {
         }
         submitIfReady(request, configuration);
         invite(request);
-        thread.schedule(timeoutNanos, () -> {
+        eventLoop.thread().schedule(timeoutNanos, () -> {
             if (!future.isDone()) {
                 boolean begun = !withdrawInvitations(request);
                 request.complete(new HuckException.OutcomeUnknown(
@@ -340,7 +336,7 @@ public final class MembershipRequestHandler {
             for (String address : request.awaitedAddresses()) {
                 peers.send(address, 0, new JoinInvitation(self.address(), request.wantsLearner(address)));
             }
-            thread.schedule(INVITE_INTERVAL_NANOS, () -> invite(request));
+            eventLoop.thread().schedule(INVITE_INTERVAL_NANOS, () -> invite(request));
         }
     }
 

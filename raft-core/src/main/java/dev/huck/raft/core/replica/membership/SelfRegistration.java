@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +39,7 @@ public final class SelfRegistration {
     private final EventThread thread;
     private final PeerMessenger peers;
     private final Member self;
-    private final Supplier<RaftStatusView> view;
-    private final Consumer<ConfigurationChange> propose;
-    private final Consumer<Throwable> failed;
+    private final Host host;
 
     private @Nullable ClusterContactAddresses joining;
     /** The members' addresses from {@code --join} or {@code --discover}; null if neither option is given. */
@@ -74,32 +70,28 @@ public final class SelfRegistration {
     private int nextMemberIndex;
     private boolean stopped;
 
-    /**
-     * @param self this node's description of itself
-     * @param view returns the consensus core's current status
-     * @param propose proposes a membership change; called only while this node is the leader
-     * @param failed called with the error that stops the node
-     */
+    /** The node that registers itself. */
+    public interface Host {
+        RaftStatusView status();
+
+        /** Called only while this node is the leader. */
+        void propose(ConfigurationChange change);
+
+        void stop(Throwable failure);
+    }
+
     public SelfRegistration(
-            NodeEnvironment environment,
-            EventThread thread,
-            PeerMessenger peers,
-            Member self,
-            Supplier<RaftStatusView> view,
-            Consumer<ConfigurationChange> propose,
-            Consumer<Throwable> failed) {
+            NodeEnvironment environment, EventThread thread, PeerMessenger peers, Member self, Host host) {
         this.environment = environment;
         this.thread = thread;
         this.peers = peers;
         this.self = self;
-        this.view = view;
-        this.propose = propose;
-        this.failed = failed;
+        this.host = host;
     }
 
     /** Asks to join a cluster, or announces this node's address and versions, if either is needed. */
     public void start(Options options) {
-        Configuration configuration = view.get().configuration();
+        Configuration configuration = host.status().configuration();
         joinAddresses = contacts(options, options.join().filter(address -> !address.equals(self.address())));
         wasBootstrapped = options.expect() > 0;
         thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
@@ -156,7 +148,7 @@ public final class SelfRegistration {
         if (contacts == null) {
             return;
         }
-        RaftStatusView seen = view.get();
+        RaftStatusView seen = host.status();
         boolean isInConfiguration = seen.configuration().member(self.storeId()) != null;
         if (isInConfiguration && seen.configuration().index() <= seen.commitIndex()) {
             joined();
@@ -171,7 +163,7 @@ public final class SelfRegistration {
             joinDeadline = environment.nanoTime() + joinTimeoutNanos;
         } else if (!isInConfiguration && environment.nanoTime() - joinDeadline > 0) {
             joining = null;
-            failed.accept(new HuckException.StartFailed(
+            host.stop(new HuckException.StartFailed(
                     "ERR could not join the cluster at " + contacts + ": "
                             + (!contacts.isUnresolved()
                                     ? lastAnswer
@@ -206,7 +198,7 @@ public final class SelfRegistration {
                 environment.replica() == null
                         ? "this node has joined the cluster: {}"
                         : "this replica has joined its group: {}",
-                addresses(view.get().configuration()));
+                addresses(host.status().configuration()));
     }
 
     private long nextRetry() {
@@ -221,7 +213,7 @@ public final class SelfRegistration {
         }
         wasAdded |= reply.accepted();
         // A leader sends messages only to members, so a known leader implies acceptance.
-        isAccepted |= reply.accepted() || view.get().leader() != 0;
+        isAccepted |= reply.accepted() || host.status().leader() != 0;
         if (reply.accepted() || (joining != null && isAccepted)) {
             return; // A refusal that arrives after acceptance is stale: it answers an earlier start of this node.
         }
@@ -232,7 +224,7 @@ public final class SelfRegistration {
                 refusedAfter = requestCount; // The refusal may answer an earlier start of this node, so ask once more.
             } else if (reply.message().startsWith(REFUSAL_PREFIX)) {
                 joining = null;
-                failed.accept(new HuckException.StartFailed(
+                host.stop(new HuckException.StartFailed(
                         "ERR the cluster refused this node: " + reply.message().substring(REFUSAL_PREFIX.length()),
                         null));
             } else if (!lastAnswer.equals(reply.message())) {
@@ -297,7 +289,7 @@ public final class SelfRegistration {
     }
 
     private boolean isMemberEntryOutdated() {
-        Member me = view.get().configuration().member(self.storeId());
+        Member me = host.status().configuration().member(self.storeId());
         return me != null
                 && !(me.address().equals(self.address()) && me.versions().equals(self.versions()));
     }
@@ -324,7 +316,7 @@ public final class SelfRegistration {
      * member.
      */
     private void announceToMissingNodes() {
-        RaftStatusView seen = view.get();
+        RaftStatusView seen = host.status();
         boolean callsMembers = seen.leader() == self.storeId() && !seen.silent().isEmpty();
         List<Member> members = seen.configuration().members();
         boolean callsLateStarters = wasBootstrapped && seen.configuration().member(self.storeId()) != null;
@@ -344,7 +336,7 @@ public final class SelfRegistration {
      * that has moved before it received a configuration knows no member to which it could announce itself.
      */
     private void locateSilentMembers() {
-        RaftStatusView seen = view.get();
+        RaftStatusView seen = host.status();
         for (Member member : seen.configuration().members()) {
             String moved = seen.silent().contains(member.storeId()) ? environment.addressOf(member.nodeId()) : null;
             if (moved != null && !moved.equals(member.address())) {
@@ -360,7 +352,7 @@ public final class SelfRegistration {
      * addresses, in which case it may have been added again. An announcement is not a request to join.
      */
     private boolean needsLeader() {
-        RaftStatusView seen = view.get();
+        RaftStatusView seen = host.status();
         return seen.leader() == 0
                 && !seen.configuration().members().isEmpty()
                 && (!seen.removed() || joinAddresses != null);
@@ -371,9 +363,9 @@ public final class SelfRegistration {
             announcing = false;
             return;
         }
-        RaftStatusView seen = view.get();
+        RaftStatusView seen = host.status();
         if (seen.leader() == self.storeId()) {
-            propose.accept(ConfigurationChange.of(
+            host.propose(ConfigurationChange.of(
                     new ConfigurationChange.Update(self.storeId(), self.address(), self.versions())));
         } else {
             // The announcement names this node as a voter, which a join request never does. So the leader can't mistake

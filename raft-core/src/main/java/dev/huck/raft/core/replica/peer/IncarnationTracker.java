@@ -5,6 +5,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +35,10 @@ public final class IncarnationTracker {
     private final long self;
     private final DataDirectoryIncarnation own;
     private final AtomicBoolean heard;
-    private final BiConsumer<UnaryOperator<NodeRecord>, Runnable> changeRecord;
+    private final RecordWriter records;
     private final PeerMessenger peers;
     private final DuplicateNodeDetector duplicates;
-    private final Consumer<Runnable> loop;
+    private final BatchExecutor loop;
     private final Consumer<RaftMessage> deliver;
     private final Map<Long, DataDirectoryIncarnation> seen = new ConcurrentHashMap<>();
     private final Map<Long, PendingIncarnation> pending = new HashMap<>();
@@ -49,17 +49,22 @@ public final class IncarnationTracker {
     /** A member's new incarnation that is still being written to disk. */
     private record PendingIncarnation(DataDirectoryIncarnation incarnation, Configuration configuration) {}
 
+    /** Changes this node's record on disk. */
+    public interface RecordWriter {
+        void changeRecord(UnaryOperator<NodeRecord> change, Runnable whenDurable);
+    }
+
     public IncarnationTracker(
             NodeRecord record,
-            BiConsumer<UnaryOperator<NodeRecord>, Runnable> changeRecord,
+            RecordWriter records,
             PeerMessenger peers,
             DuplicateNodeDetector duplicates,
-            Consumer<Runnable> loop,
+            BatchExecutor loop,
             Consumer<RaftMessage> deliver) {
         this.self = record.storeId();
         this.own = record.incarnation();
         this.heard = new AtomicBoolean(record.heard());
-        this.changeRecord = changeRecord;
+        this.records = records;
         this.peers = peers;
         this.duplicates = duplicates;
         this.loop = loop;
@@ -93,7 +98,7 @@ public final class IncarnationTracker {
      */
     public void checkOwnIncarnationEcho(PeerEnvelope envelope) {
         if (envelope.heard() == own.run() && heard.compareAndSet(false, true)) {
-            changeRecord.accept(NodeRecord::withHeard, () -> {});
+            records.changeRecord(NodeRecord::withHeard, () -> {});
         }
     }
 
@@ -114,9 +119,9 @@ public final class IncarnationTracker {
             pending.put(from, new PendingIncarnation(claimed, configuration));
             deferred.take(from); // Discard the buffered messages of the member's earlier incarnation.
             deferred.add(from, message);
-            changeRecord.accept(
+            records.changeRecord(
                     record -> record.withSeen(with(record.seen(), from, claimed, configuration)),
-                    () -> loop.accept(() -> onRecorded(from, claimed)));
+                    () -> loop.execute(() -> onRecorded(from, claimed)));
         }
     }
 

@@ -7,7 +7,7 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LargeEntryEncoder {
     private final Supplier<EventThread> threadFactory;
-    private final Consumer<Runnable> eventLoop;
+    private final Executor eventLoop;
     private final Runnable onReady;
     private @Nullable EventThread thread;
 
@@ -33,10 +33,9 @@ public final class LargeEntryEncoder {
     /**
      * @param threadFactory creates the encoding thread when the first large entry arrives. No other work may run on that
      *     thread, because no other write is proposed until the entry is encoded
-     * @param eventLoop runs a task on the event loop
      * @param onReady called when an entry is ready; it must {@link #take} the entry, which is otherwise discarded
      */
-    public LargeEntryEncoder(Supplier<EventThread> threadFactory, Consumer<Runnable> eventLoop, Runnable onReady) {
+    public LargeEntryEncoder(Supplier<EventThread> threadFactory, Executor eventLoop, Runnable onReady) {
         this.threadFactory = threadFactory;
         this.eventLoop = eventLoop;
         this.onReady = onReady;
@@ -72,7 +71,7 @@ public final class LargeEntryEncoder {
         thread.execute(() -> {
             byte[] plain = LogEntryCodec.commands(0, 0, commands, origins);
             byte[] entry = compress ? LogEntryCodec.compressed(plain) : plain;
-            eventLoop.accept(() -> ready(next, entry));
+            eventLoop.execute(() -> ready(next, entry));
         });
         return null;
     }

@@ -5,21 +5,16 @@ import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.InternalClients;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that the state machine thread needs from the code that owns the connections. Thread-safe, unless stated otherwise. */
-public interface ConnectedClients {
-    /** Opens an in-process client for the node's own commands. It has all rights and is not counted in the statistics. */
-    InternalClient openInternal();
-
+public interface ConnectedClients extends InternalClients {
     /** Opens an internal client whose commands wait for a leader, as those of ordinary clients do. */
     InternalClient openWaiting();
 
     /** Opens an in-process client that acts for a connection; {@code user} is null for all permissions. */
     Client openFor(String remote, @Nullable ConnectionPrincipal user);
-
-    /** Opens an internal client whose writes are forwarded to the leader even if ordinary clients are redirected. */
-    InternalClient openForwarding();
 
     /**
      * Opens a handler for the commands that a follower forwards for one of its clients.

@@ -1,9 +1,9 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.core.engine.ClientRequest;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,7 @@ final class ConnectionsAwaitingProcessing {
     /** How often deferred connections are processed even if no entry was applied. */
     private static final long RECHECK_INTERVAL_NANOS = 100_000_000L;
 
-    private final Consumer<Runnable> inbox;
-    private final EventThread timers;
+    private final BatchExecutor inbox;
     /** The connections to process at the end of the batch, in order. */
     private final List<ReplyQueue> touched = new ArrayList<>();
     /** The connections that wait for a newer state or for a leader. */
@@ -27,9 +26,8 @@ final class ConnectionsAwaitingProcessing {
     private boolean isRecheckDue;
     private boolean isRecheckScheduled;
 
-    ConnectionsAwaitingProcessing(Consumer<Runnable> inbox, EventThread timers) {
+    ConnectionsAwaitingProcessing(BatchExecutor inbox) {
         this.inbox = inbox;
-        this.timers = timers;
     }
 
     /** Marks a connection to be processed at the end of the batch. */
@@ -43,11 +41,9 @@ final class ConnectionsAwaitingProcessing {
     /** Allows confirmed reads to run once the given index is applied. */
     void markReady(List<? extends ClientRequest> confirmed, long index, long term) {
         for (ClientRequest request : confirmed) {
-            QueuedClientCommand read = (QueuedClientCommand) request;
-            if (read.state == OperationState.WAITING) {
-                read.state = OperationState.READY;
-                read.index = index;
-                read.term = term;
+            QueuedRead read = (QueuedRead) request;
+            if (read.state() == OperationState.WAITING) {
+                read.confirm(index, term);
                 touch(read.replies);
             }
         }
@@ -66,12 +62,10 @@ final class ConnectionsAwaitingProcessing {
     void scheduleRecheck() {
         if (!isRecheckScheduled) {
             isRecheckScheduled = true;
-            timers.schedule(
-                    RECHECK_INTERVAL_NANOS,
-                    () -> inbox.accept(() -> {
-                        isRecheckScheduled = false;
-                        isRecheckDue = true;
-                    }));
+            inbox.schedule(RECHECK_INTERVAL_NANOS, () -> {
+                isRecheckScheduled = false;
+                isRecheckDue = true;
+            });
         }
     }
 

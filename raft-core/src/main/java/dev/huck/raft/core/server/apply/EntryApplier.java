@@ -18,6 +18,7 @@ import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,22 +44,11 @@ final class EntryApplier implements EntryExecutor.Listener {
     /** The operations of this node's clients in the current entry, indexed by ordinal; null if there are none. */
     private @Nullable ClientRequest @Nullable [] localOperations;
 
-    /**
-     * Creates an applier that continues after the state's applied index.
-     *
-     * @param context the context that is reused for all commands
-     * @param writes runs the commands and writes their replies
-     * @param waker retries blocked commands and delivers published messages
-     * @param rebuilder is notified of applied entries
-     * @param failedSteps is notified when the state machine fails
-     * @param listener is notified when the state has changed
-     */
     EntryApplier(
             ReplicatedState state,
             AppliedWriteContext context,
             WriteResponder writes,
             ReplicationRequestDispatcher dispatcher,
-            BlockedClients blockedClients,
             CommandLatencyRecorder times,
             BlockedCommandWaker waker,
             StateMachineRebuilder rebuilder,
@@ -70,7 +60,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         this.state = state;
         this.writes = writes;
         this.dispatcher = dispatcher;
-        this.blockedClients = blockedClients;
+        this.blockedClients = dispatcher.blockedClients();
         this.times = times;
         this.waker = waker;
         this.rebuilder = rebuilder;
@@ -157,7 +147,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         QueuedClientCommand operation =
                 operations == null || ordinal >= operations.length ? null : (QueuedClientCommand) operations[ordinal];
         operation = operation == null ? dispatcher.findForwarded(call) : operation;
-        if (operation == null || !writes.answer(operation, call, context)) {
+        if (!(operation instanceof QueuedWrite write) || !writes.answer(write, call, context)) {
             writes.run(call, context);
             times.pause();
         }

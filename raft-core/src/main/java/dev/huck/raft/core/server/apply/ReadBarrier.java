@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param timeoutNanos how long to wait for the leader's confirmation and for the missing entries
  */
-record ReadBarrier(
+public record ReadBarrier(
         NodeEnvironment environment,
         EventThread thread,
         StalenessTracker staleness,
@@ -25,12 +25,12 @@ record ReadBarrier(
     private static final long FIRST_RECHECK_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
 
     /** Returns a stage that completes when the state is up to date as of this call. Thread-safe. */
-    CompletionStage<Void> pass() {
+    public CompletionStage<Void> pass() {
         return pass(timeoutNanos, RECHECK_NANOS);
     }
 
     /** Like {@link #pass()}, but checks more often at first, for a client that expects a fast reply. Thread-safe. */
-    CompletionStage<Void> passWithin(long nanos) {
+    public CompletionStage<Void> passWithin(long nanos) {
         return pass(nanos, FIRST_RECHECK_NANOS);
     }
 

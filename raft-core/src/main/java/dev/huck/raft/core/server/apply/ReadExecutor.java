@@ -5,9 +5,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Query;
-import dev.huck.raft.api.ReadHandler;
-import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -22,9 +19,12 @@ import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
+import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,11 +83,10 @@ final class ReadExecutor {
      * read arrived and is committed, so the state is recent enough at every consistency level, unless the read names a
      * higher minimum index.
      */
-    void answerBefore(
-            QueuedClientCommand write, long writeNanos, QueuedClientCommand read, ReplySink sink, boolean atHead) {
+    void answerBefore(QueuedClientCommand write, long writeNanos, QueuedRead read, ReplySink sink, boolean atHead) {
         ReplyQueue replies = read.replies;
-        if (read.minIndex > state.readContext().index()) {
-            replies.guard().refuse(sink, notAppliedError(read.minIndex));
+        if (read.minIndex() > state.readContext().index()) {
+            replies.guard().refuse(sink, notAppliedError(read.minIndex()));
         } else if (!atHead && replies.maxBufferedReplyBytes() == 0) {
             replies.guard().refuse(sink, REPLY_BUFFER_FULL);
         } else {
@@ -98,13 +97,13 @@ final class ReadExecutor {
     }
 
     /** Answers the read at the head of a queue; returns false if the read has to wait. */
-    boolean answer(ReplyQueue replies, QueuedClientCommand read, ReplySink sink) {
+    boolean answer(ReplyQueue replies, QueuedRead read, ReplySink sink) {
         String suspect = state.outOfServiceError();
         if (suspect != null) {
             replies.guard().refuse(sink, suspect);
             return true;
         }
-        long needed = Math.max(Math.max(read.index, read.minIndex), replies.highestIndexShown);
+        long needed = Math.max(Math.max(read.index, read.minIndex()), replies.highestIndexShown);
         String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
         if (problem != null) {
             if (problem.isEmpty()) {
@@ -117,21 +116,23 @@ final class ReadExecutor {
             return true;
         }
         int mark = sink.mark();
-        state.readContext().begin(read.consistency != Consistency.LOW && !read.hasTicked);
+        state.readContext().begin(read.consistency() != Consistency.LOW && !read.hasTicked);
         runRead(read, sink, null);
         if (state.readContext().usedUnloggedTime() || needsNewerTime(read)) {
             sink.rewind(mark);
-            read.state = OperationState.WAITING;
+            read.awaitConfirmation();
             read.hasTicked = true; // The tick's time will be later than the read's arrival, so one tick is enough.
-            tickScheduler.afterTick(() ->
-                    pending.markReady(List.of(read), Math.max(read.index, tickScheduler.lastTickIndex()), read.term));
+            tickScheduler.afterTick(() -> pending.markReady(
+                    List.of(read), Math.max(read.index, tickScheduler.lastTickIndex()), read.leaseTerm()));
             return false;
         }
-        if (read.consistency == Consistency.MEDIUM && read.term != 0 && !replicator.isLeaseValid(read.term)) {
+        if (read.consistency() == Consistency.MEDIUM
+                && read.leaseTerm() != 0
+                && !replicator.isLeaseValid(read.leaseTerm())) {
             // The node may have been paused since the lease was checked, and a new leader may have committed later
             // writes.
             sink.rewind(mark);
-            read.state = OperationState.WAITING;
+            read.awaitConfirmation();
             replicator.submit(List.of(read));
             return false;
         }
@@ -143,7 +144,7 @@ final class ReadExecutor {
      * Whether the read has seen a replicated time that is too old for it. A low read without a staleness bound never
      * waits, and only starts a tick for later reads.
      */
-    private boolean needsNewerTime(QueuedClientCommand read) {
+    private boolean needsNewerTime(QueuedRead read) {
         if (!state.readContext().askedForTime() || read.hasTicked) {
             return false;
         }
@@ -151,25 +152,25 @@ final class ReadExecutor {
         if (lag <= TIME_RESOLUTION_NANOS) {
             return false;
         }
-        if (read.consistency != Consistency.LOW || (read.maxStale >= 0 && lag > read.maxStale)) {
+        if (read.consistency() != Consistency.LOW || (read.maxStale >= 0 && lag > read.maxStale)) {
             return true;
         }
         tickScheduler.tickInBackground();
         return false;
     }
 
-    private static String metricName(QueuedClientCommand read) {
-        if (read.consistency == Consistency.HIGH) {
+    private static String metricName(QueuedRead read) {
+        if (read.consistency() == Consistency.HIGH) {
             return "reads_high";
         }
-        return read.consistency == Consistency.MEDIUM ? "reads_medium" : "reads_low";
+        return read.consistency() == Consistency.MEDIUM ? "reads_medium" : "reads_low";
     }
 
     /**
      * Returns the error for a read that has waited too long for its index to be applied; empty while the read should
      * keep waiting.
      */
-    private String lagError(QueuedClientCommand read, long needed) {
+    private String lagError(QueuedRead read, long needed) {
         return isOverdue(read, lagTimeoutNanos) ? notAppliedError(needed) : "";
     }
 
@@ -178,8 +179,8 @@ final class ReadExecutor {
                 + "; nothing was read, try again later or ask another node";
     }
 
-    private boolean isStale(QueuedClientCommand read) {
-        if (read.maxStale < 0 || read.consistency != Consistency.LOW) {
+    private boolean isStale(QueuedRead read) {
+        if (read.maxStale < 0 || read.consistency() != Consistency.LOW) {
             return false;
         }
         isOverdue(read, replicator.commitIndexTimeoutNanos()); // Called to record the time of the first check.
@@ -193,7 +194,7 @@ final class ReadExecutor {
         return true;
     }
 
-    private String stalenessError(QueuedClientCommand read) {
+    private String stalenessError(QueuedRead read) {
         return isOverdue(read, replicator.commitIndexTimeoutNanos())
                 ? "CLUSTERDOWN this node " + staleness.describeAge(environment.nanoTime())
                         + ", but the read allows at most "
@@ -202,7 +203,7 @@ final class ReadExecutor {
                 : "";
     }
 
-    private boolean isOverdue(QueuedClientCommand read, long timeoutNanos) {
+    private boolean isOverdue(QueuedRead read, long timeoutNanos) {
         long now = environment.nanoTime();
         if (!read.isLagging) {
             read.isLagging = true;
@@ -217,16 +218,16 @@ final class ReadExecutor {
         return one - other > 0 ? one : other;
     }
 
-    private boolean readsKeys(QueuedClientCommand read) {
-        CommandSpec spec =
-                read.command == null ? null : state.machine().commands().spec(read.command);
+    private boolean readsKeys(QueuedRead read) {
+        Command command = read.command();
+        CommandSpec spec = command == null ? null : state.machine().commands().spec(command);
         // An administrative read, such as the status of an import, is about the group itself.
         return spec == null
                 || (spec.flags().contains("readonly") && !spec.flags().contains("admin"))
                 || !spec.keySpecs().isEmpty();
     }
 
-    private void runRead(QueuedClientCommand read, ReplySink sink, @Nullable QueuedClientCommand before) {
+    private void runRead(QueuedRead read, ReplySink sink, @Nullable QueuedClientCommand before) {
         ReplyQueue replies = read.replies;
         state.observer().begin(true);
         if (maySeeLaterWrite(read, before)) {
@@ -252,23 +253,25 @@ final class ReadExecutor {
      * {@code UNKNOWN}, a write included in an installed snapshot, or a write that the leader executed while this read
      * was forwarded and returned.
      */
-    private boolean maySeeLaterWrite(QueuedClientCommand read, @Nullable QueuedClientCommand before) {
+    private boolean maySeeLaterWrite(QueuedRead read, @Nullable QueuedClientCommand before) {
         boolean replaced = read.epoch != state.epoch();
-        if (!replaced && !read.wasReturned && read.replies.unknownWrites == 0) {
+        if (!replaced && !read.wasReturned() && read.replies.unknownWrites == 0) {
             return false;
         }
         for (QueuedClientCommand later = read.next; later != null && later != before; later = later.next) {
-            boolean executed =
-                    read.wasReturned && later.forward && !later.overtakesReads && later.state == OperationState.DONE;
-            if (later.kind == OperationType.WRITE && (replaced || later.outcomeUnknown || executed)) {
+            boolean executed = read.wasReturned()
+                    && later.isForwarded()
+                    && !later.overtakesReads()
+                    && later.state() == OperationState.DONE;
+            if (later instanceof QueuedWrite write && (replaced || write.isOutcomeUnknown() || executed)) {
                 return true;
             }
         }
         return false;
     }
 
-    private void run(QueuedClientCommand read, ExactlyOneReplyGuard guard, ReplySink sink) {
-        Command command = read.command;
+    private void run(QueuedRead read, ExactlyOneReplyGuard guard, ReplySink sink) {
+        Command command = read.command();
         if (command == null) {
             throw new AssertionError("a read without a command");
         }
@@ -278,25 +281,17 @@ final class ReadExecutor {
                 // The read's functions belong to a discarded state machine instance, and would read its outdated state.
                 routeAgain(read, command, state.machine());
             }
-            Query<Object> query = read.query;
-            Responder<Object> responder = read.responder;
-            ReadHandler reader = read.reader;
-            Command argument = read.argument;
-            if (read.isCacheable) {
-                keyTracker.onRead(read, argument == null ? command : argument);
+            if (read.tracking == Tracking.CACHEABLE) {
+                keyTracker.onRead(read, Objects.requireNonNullElse(read.argument(), command));
             }
-            if (query != null && responder != null) {
-                responder.respond(guard, query.apply(state.readContext()));
-            } else if (reader != null && argument != null) {
-                reader.run(state.readContext(), argument, guard);
-            }
+            read.run(state.readContext(), guard);
         } catch (Throwable e) {
             guard.replace(ApplicationErrors.inRead(command, e));
         }
         guard.end(command);
     }
 
-    private void routeAgain(QueuedClientCommand read, Command command, Machine machine) {
+    private void routeAgain(QueuedRead read, Command command, Machine machine) {
         applier.reset();
         machine.command(applier, command);
         if (applier.call() != RecordingApplier.ApplierMethod.READ) {

@@ -11,15 +11,19 @@ import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
+import dev.huck.raft.core.server.queue.ForwardingState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,14 +32,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Submits operations that need the log or the leader to the replicator, in the order of their connection. It also
  * requeues operations that no leader has accepted, and fails operations. State machine thread only.
  */
-final class ReplicationRequestDispatcher implements ForwardedWriteTracker.OutcomeHandler {
+final class ReplicationRequestDispatcher implements ForwardedWriteTracker.OutcomeHandler, BlockedClients.Listener {
     /** The prefix of the error that redirects a client; the leader's address follows. */
     private static final String TRY = "TRY ";
 
@@ -46,43 +49,32 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     private final NodeMetrics metrics;
     private final ReplicatedState state;
     private final Replicator replicator;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final NodeEnvironment environment;
-    private final EventThread timers;
     private final Redirect redirect;
     private final boolean followerReads;
     private final long leaderWaitNanos;
     private final long requestTimeout;
     private final ForwardedWriteTracker forwarded;
 
-    /**
-     * Creates a dispatcher with no pending operations.
-     *
-     * @param replicator receives the operations
-     * @param inbox runs a task in a batch of the state machine thread
-     * @param timers the state machine thread, for scheduling timeouts
-     * @param options provide the redirect mode and the timeouts
-     * @param store this node's store id
-     */
+    /** @param store this node's store id */
     ReplicationRequestDispatcher(
             ConnectionsAwaitingProcessing pending,
-            BlockedClients blockedClients,
+            ReplicatedTimeTickScheduler tickScheduler,
             NodeMetrics metrics,
             ReplicatedState state,
             Replicator replicator,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             NodeEnvironment environment,
-            EventThread timers,
             Options options,
             long store) {
         this.pending = pending;
-        this.blockedClients = blockedClients;
+        this.blockedClients = new BlockedClients(state, replicator, inbox, environment, tickScheduler, this);
         this.metrics = metrics;
         this.state = state;
         this.replicator = replicator;
         this.inbox = inbox;
         this.environment = environment;
-        this.timers = timers;
         this.redirect = options.redirect();
         this.followerReads = options.followerReads();
         this.leaderWaitNanos = options.leaderPatience().toNanos();
@@ -90,12 +82,15 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         this.forwarded = new ForwardedWriteTracker(state, environment, store, requestTimeout);
     }
 
+    BlockedClients blockedClients() {
+        return blockedClients;
+    }
+
     /** Appends operations to the connection's undispatched operations, and dispatches as many as possible. */
     void dispatch(ReplyQueue replies, List<QueuedClientCommand> operations) {
         long now = environment.nanoTime();
         for (QueuedClientCommand operation : operations) {
-            operation.startedAt = operation.kind == OperationType.WRITE ? now : operation.startedAt;
-            operation.hasStartTime = true;
+            operation.startedAt = operation.isWrite() ? now : operation.startedAt;
         }
         replies.undispatched.addAll(operations);
         dispatch(replies);
@@ -113,35 +108,28 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         long now = environment.nanoTime();
         while (!replies.undispatched.isEmpty() && !replies.isHeldBack()) {
             QueuedClientCommand next = replies.undispatched.getFirst();
-            if (next.holdsBackLater && next.state == OperationState.WAITING && !next.isSent && replies.isClosed()) {
+            if (next.holdsBackLater && next.state() == OperationState.WAITING && !next.isSent() && replies.isClosed()) {
                 fail(next, STOPPING); // The client is gone, so nobody would receive the element that the command pops.
             }
-            if (next.state == OperationState.WAITING && next.kind != OperationType.LOCAL && !next.isSent) {
+            if (next.state() == OperationState.WAITING && !(next instanceof QueuedLocalCommand) && !next.isSent()) {
                 if (waitsForLeader(next)) {
                     pending.defer(replies);
                     break;
                 }
-                boolean read = next.kind == OperationType.READ;
-                boolean forward = replies.isForwardedBy(replicator) && !(read && isServedLocally(next));
+                boolean forward = replies.isForwardedBy(replicator)
+                        && !(next instanceof QueuedRead read && isServedLocally(read));
                 boolean overtakesReads = forward && next.readsBefore > replies.isolatedReads;
                 if (overtakesReads && (next.holdsBackLater || !forwarded.canRecognize(next))) {
                     break;
                 }
-                next.overtakesReads = overtakesReads;
-                next.isOverdue = now - next.startedAt >= leaderWaitNanos;
-                next.requeuedBefore = replies.requeuedCount;
-                next.isSent = true;
-                next.forward = forward;
-                next.outgoing = forward ? next.command : null;
+                next.markSent(
+                        forward ? new ForwardingState(next.command(), overtakesReads, forwarded.gaps()) : null,
+                        now - next.startedAt >= leaderWaitNanos);
                 if (forward) {
                     forwarded.track(next);
                 } else if (next.holdsBackLater) {
                     // The command may be committed after it has timed out, and then pop an element.
                     forwarded.assignOrigin(next);
-                }
-                if (forward && read) {
-                    next.isIsolated = true;
-                    replies.isolatedReads++;
                 }
                 submitted.add(next);
             }
@@ -159,8 +147,8 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * returned read is always served locally, because later writes of its connection may already be in the log and only
      * this node knows their order. A read that depends on the caller's identity is served locally too.
      */
-    private boolean isServedLocally(QueuedClientCommand read) {
-        return followerReads || read.consistency == Consistency.HIGH || read.wasReturned || read.dependsOnCaller;
+    private boolean isServedLocally(QueuedRead read) {
+        return followerReads || read.consistency() == Consistency.HIGH || read.wasReturned() || read.dependsOnCaller;
     }
 
     private boolean waitsForLeader(QueuedClientCommand next) {
@@ -179,25 +167,13 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             ReplyQueue replies = operation.replies;
             replies.requeuedCount++;
             replies.release(operation);
-            operation.wasReturned = true;
-            operation.isSent = false;
-            // Earlier operations must still see that this operation was executed by the leader.
-            operation.forward &= operation.isDecided();
-            operation.outgoing = null;
             forwarded.untrack(operation);
-            operation.origin = null;
-            if (operation.isReleased) {
-                blockedClients.resetForResubmission(operation);
+            operation.markReturned(now);
+            if (operation.isReleased()) {
+                blockedClients.onCompletedAtLeader(operation);
+                operation.blocking().resubmit();
                 // The command may have been blocked for hours, which must not count as waiting for a leader.
-                operation.hasStartTime = false;
-            }
-            if (operation.kind == OperationType.WRITE && !operation.hasStartTime) {
-                operation.hasStartTime = true;
                 operation.startedAt = now;
-            }
-            if (operation.isIsolated && operation.state == OperationState.WAITING) {
-                operation.isIsolated = false;
-                replies.isolatedReads--;
             }
             again.computeIfAbsent(replies, none -> Collections.newSetFromMap(new IdentityHashMap<>()))
                     .add(operation);
@@ -225,6 +201,12 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         });
     }
 
+    @Override
+    public void onReleased(QueuedClientCommand write) {
+        // A forwarded write is returned when its link to the leader closes.
+        onBlockedWriteReleased(write, !write.isForwarded());
+    }
+
     /**
      * Handles a blocked write that a leader change has cancelled without effect. If possible the write is sent to the
      * next leader, because clients of a standalone Redis expect no error here, and job-queue workers exit on an error.
@@ -236,7 +218,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             fail(write, BlockedClients.RELEASED);
             return;
         }
-        write.isReleased = true;
+        write.blocking().release();
         if (isReturned) {
             write.willReturn();
             requeue(List.of(write));
@@ -255,7 +237,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         }
         fail(
                 operation,
-                error.startsWith(TRY) ? redirectError(operation.command, error.substring(TRY.length())) : error);
+                error.startsWith(TRY) ? redirectError(operation.command(), error.substring(TRY.length())) : error);
     }
 
     private String redirectError(@Nullable Command command, String leader) {
@@ -289,7 +271,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * client disconnects.
      */
     void failUndispatched(ReplyQueue replies) {
-        replies.undispatched.stream().filter(each -> !each.isSent).toList().forEach(each -> fail(each, STOPPING));
+        replies.undispatched.stream().filter(each -> !each.isSent()).toList().forEach(each -> fail(each, STOPPING));
     }
 
     // ---- the outcome of forwarded writes
@@ -299,7 +281,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      */
     void resolveFromLog(List<QueuedClientCommand> operations, long term) {
         forwarded.addUnanswered(operations, term);
-        timers.schedule(requestTimeout, () -> inbox.accept(() -> {})); // The end of that batch checks the timeout.
+        inbox.schedule(requestTimeout, () -> {}); // The end of that batch checks the timeout.
     }
 
     /**
@@ -331,7 +313,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
 
     private void failReadsBefore(QueuedClientCommand write) {
         for (QueuedClientCommand each = write.replies.queue.head(); each != null && each != write; each = each.next) {
-            if (each.kind == OperationType.READ) {
+            if (each instanceof QueuedRead) {
                 fail(each, ReadExecutor.LATER_WRITE_VISIBLE);
             }
         }
@@ -349,21 +331,19 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     /** Sets an error as an operation's reply, unless the operation already has a reply. */
     @Override
     public void fail(QueuedClientCommand operation, String error) {
-        if (operation.state == OperationState.WAITING || operation.state == OperationState.READY) {
+        if (!operation.isDecided()) {
             blockedClients.onFailed(operation);
-            if (!operation.overtakesReads) {
+            if (!operation.overtakesReads()) {
                 untrack(operation);
             }
-            operation.state = OperationState.FAILED;
-            operation.error = error;
-            if (operation.kind == OperationType.WRITE && error.startsWith("CLUSTERDOWN")) {
+            operation.markFailed(error);
+            if (operation.isWrite() && error.startsWith("CLUSTERDOWN")) {
                 metrics.add("writes_failed", 1);
             }
-            if (operation.kind == OperationType.WRITE && error.startsWith("UNKNOWN")) {
+            if (operation instanceof QueuedWrite write && error.startsWith("UNKNOWN")) {
                 metrics.add("writes_failed", 1);
                 blockedClients.markOrphaned(operation);
-                operation.outcomeUnknown = true;
-                operation.replies.unknownWrites++;
+                write.markOutcomeUnknown();
             }
             pending.touch(operation.replies);
         }

@@ -5,6 +5,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.blocking.BlockedClients;
@@ -17,7 +18,9 @@ import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.function.Consumer;
@@ -54,7 +57,7 @@ public final class ReplyScheduler {
 
     private final ReplicatedState state;
     private final Replicator replicator;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final NodeEnvironment environment;
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicationRequestDispatcher dispatcher;
@@ -70,21 +73,14 @@ public final class ReplyScheduler {
     /** The reply bytes flushed in the current batch. */
     private long flushed;
 
-    /**
-     * Creates the scheduler.
-     *
-     * @param inbox runs a task in a batch of the state machine thread
-     * @param deliveryAcks is notified of the replies that need a delivery acknowledgement
-     */
     ReplyScheduler(
             ReplicatedState state,
             Replicator replicator,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             NodeEnvironment environment,
             ConnectionsAwaitingProcessing pending,
             ReplicationRequestDispatcher dispatcher,
             ReadExecutor reads,
-            BlockedClients waiting,
             CommandLatencyRecorder times,
             DeliveryAckSender deliveryAcks,
             KeyTracker keyTracker) {
@@ -95,7 +91,7 @@ public final class ReplyScheduler {
         this.pending = pending;
         this.dispatcher = dispatcher;
         this.reads = reads;
-        this.waiting = waiting;
+        this.waiting = dispatcher.blockedClients();
         this.times = times;
         this.deliveryAcks = deliveryAcks;
         this.keyTracker = keyTracker;
@@ -129,7 +125,7 @@ public final class ReplyScheduler {
 
     /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
     void onLeaderReply(QueuedClientCommand operation, long index, byte[] reply) {
-        if (operation.state == OperationState.WAITING
+        if (operation.state() == OperationState.WAITING
                 && index > state.index()
                 && (ForwardedWriteTracker.isAnsweredLocally(operation) || needsKeyTracking(operation))) {
             heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
@@ -142,7 +138,7 @@ public final class ReplyScheduler {
 
     /** Whether this node has to run a forwarded write itself, to see which keys its caching client reads and changes. */
     private static boolean needsKeyTracking(QueuedClientCommand write) {
-        return write.isFromTrackingClient && write.origin != null && !write.holdsBackLater;
+        return write.tracking != Tracking.OFF && write.origin != null && !write.holdsBackLater;
     }
 
     private void relay(HeldLeaderReplies.HeldReply<QueuedClientCommand> held) {
@@ -150,7 +146,7 @@ public final class ReplyScheduler {
     }
 
     private void relay(QueuedClientCommand operation, long index, byte[] reply) {
-        if (operation.state == OperationState.WAITING) {
+        if (operation.state() == OperationState.WAITING) {
             ReplyQueue replies = operation.replies;
             if (reply.length == 0) {
                 waiting.onBlockedAtLeader(operation, CommandPosition.unpacked(index));
@@ -168,10 +164,10 @@ public final class ReplyScheduler {
             if (operation.holdsBackLater && (replies.isClosed() || isReplyLost(reply))) {
                 waiting.markOrphaned(operation);
             } else if (operation.holdsBackLater) {
-                operation.deliveryListener = deliveryAcks.relayed(operation.blockedAs, operation.origin);
+                operation.blocking().setDeliveryListener(deliveryAcks.relayed(operation.blockedAs(), operation.origin));
             }
             waiting.onCompletedAtLeader(operation);
-            if (!operation.overtakesReads) {
+            if (!operation.overtakesReads()) {
                 dispatcher.untrack(operation);
             }
             boolean atHead = replies.queue.head() == operation;
@@ -189,7 +185,7 @@ public final class ReplyScheduler {
                 recorded.error(ExactlyOneReplyGuard.TOO_LONG);
                 waiting.markOrphaned(operation);
             }
-            if (operation.isCacheable && !operation.holdsBackLater && !ReplyCodec.isError(reply)) {
+            if (operation.tracking == Tracking.CACHEABLE && !operation.holdsBackLater && !ReplyCodec.isError(reply)) {
                 keyTracker.onUntrackedReply(operation);
             }
             operation.index = index;
@@ -197,12 +193,12 @@ public final class ReplyScheduler {
             touch(replies);
             if (!atHead) {
                 markDone(operation);
-                if (operation.state == OperationState.FAILED) {
+                if (operation.state() == OperationState.FAILED) {
                     waiting.markOrphaned(operation);
                 }
                 return;
             }
-            operation.state = OperationState.DONE;
+            operation.markDone();
             if (answer(replies, operation)) {
                 // The reply was written at once, so it was never charged to the memory budget.
                 operation.recorded = null;
@@ -225,8 +221,8 @@ public final class ReplyScheduler {
      * can pop an element.
      */
     void failForDepartedClient(QueuedClientCommand write) {
-        if (write.state == OperationState.WAITING) {
-            if (write.forward) {
+        if (write.state() == OperationState.WAITING) {
+            if (write.isForwarded()) {
                 replicator.onClientLeft(write);
             }
             dispatcher.failUndispatched(write.replies);
@@ -244,7 +240,7 @@ public final class ReplyScheduler {
     void pop(ReplyQueue replies) {
         QueuedClientCommand head = replies.queue.head();
         Runnable afterReply = head == null ? null : head.afterReply;
-        if (head != null && head.overtakesReads) {
+        if (head != null && head.overtakesReads()) {
             dispatcher.untrack(head);
         }
         times.answered(head);
@@ -294,15 +290,13 @@ public final class ReplyScheduler {
     static void markDone(QueuedClientCommand operation) {
         RecordedReply recorded = operation.recorded;
         if (recorded != null && (recorded.isTooLong() || !operation.replies.chargeBufferedReply(recorded))) {
-            operation.state = OperationState.FAILED;
-            operation.error =
-                    operation.kind == OperationType.WRITE ? WRITE_REPLY_TOO_LONG : ReadExecutor.REPLY_BUFFER_FULL;
+            operation.markFailed(operation.isWrite() ? WRITE_REPLY_TOO_LONG : ReadExecutor.REPLY_BUFFER_FULL);
             operation.recorded = null;
             // The error tells the client to check the write's effect, so the client's next reads must see that write.
             operation.replies.highestIndexShown = Math.max(operation.replies.highestIndexShown, operation.index);
             return;
         }
-        operation.state = OperationState.DONE;
+        operation.markDone();
     }
 
     /**
@@ -340,7 +334,7 @@ public final class ReplyScheduler {
             unflushed -= replies.unflushed;
             times.pause();
             replies.finishBatch();
-            if (head != null && (head.blockedAs != null || head.isBlockedAtLeader)) {
+            if (head != null && (head.blockedAs() != null || head.isBlockedAtLeader())) {
                 replies.onHeadBlocked();
             }
             if (!replies.undispatched.isEmpty()) {
@@ -351,7 +345,7 @@ public final class ReplyScheduler {
             }
         }
         if (pending.removeProcessed(done)) {
-            inbox.accept(() -> {}); // Schedules another batch for the remaining connections.
+            inbox.execute(() -> {}); // Schedules another batch for the remaining connections.
         } else {
             unflushed = 0;
         }
@@ -360,7 +354,7 @@ public final class ReplyScheduler {
 
     /** Answers the operation at the head of a connection's queue; returns false if the operation has to wait. */
     boolean answer(ReplyQueue replies, QueuedClientCommand head) {
-        if (head.state == OperationState.FAILED && head.isAbandonedByClient()) {
+        if (head.state() == OperationState.FAILED && head.isAbandonedByClient()) {
             dispatcher.failUndispatched(replies); // The command was failed because its client is leaving.
             flush(replies);
             replies.hangUp();
@@ -380,9 +374,9 @@ public final class ReplyScheduler {
     }
 
     private boolean answer(ReplyQueue replies, QueuedClientCommand head, ReplySink sink) {
-        return switch (head.state) {
+        return switch (head.state()) {
             case FAILED -> {
-                replies.guard().refuse(sink, String.valueOf(head.error));
+                replies.guard().refuse(sink, String.valueOf(head.error()));
                 yield true;
             }
             case DONE -> {
@@ -399,7 +393,9 @@ public final class ReplyScheduler {
                 yield true;
             }
             case READY ->
-                head.kind == OperationType.READ ? reads.answer(replies, head, sink) : answerLocal(replies, head, sink);
+                head instanceof QueuedRead read
+                        ? reads.answer(replies, read, sink)
+                        : answerLocal((QueuedLocalCommand) head, sink);
             case WAITING -> false;
             case GONE -> throw new AssertionError("answered twice");
         };
@@ -410,10 +406,11 @@ public final class ReplyScheduler {
      * orphaned.
      */
     void trackDelivery(QueuedClientCommand operation) {
-        ReplyDeliveryListener ack = operation.deliveryListener;
-        if (ack != null && !operation.isOrphan) {
+        ReplyDeliveryListener ack =
+                operation.holdsBackLater ? operation.blocking().deliveryListener() : null;
+        if (ack != null) {
             deliveryAcks.expectAck();
-            operation.replies.whenSent(() -> inbox.accept(ack::delivered));
+            operation.replies.whenSent(() -> inbox.execute(ack::delivered));
         }
     }
 
@@ -422,47 +419,47 @@ public final class ReplyScheduler {
      * is still started. Returns whether the operation can be removed.
      */
     private boolean abandon(QueuedClientCommand head) {
-        if (head.kind == OperationType.LOCAL
-                && head.state == OperationState.READY
-                && head.starter != null
-                && head.local == null) {
-            start(head);
-        }
-        if (head.kind == OperationType.LOCAL && head.holdsBackLater) {
-            dispatcher.failUndispatched(head.replies);
-            head.onClientLeft.run();
+        if (head instanceof QueuedLocalCommand local) {
+            if (local.state() == OperationState.READY && local.answer() == null) {
+                start(local);
+            }
+            if (local.holdsBackLater) {
+                dispatcher.failUndispatched(local.replies);
+                local.onClientLeft.run();
+            }
             return true;
         }
         if (waiting.onClientLeft(head)) {
             dispatcher.failUndispatched(head.replies);
             return true;
         }
-        if (head.holdsBackLater && head.forward && head.state == OperationState.WAITING && !head.isLeaderNotified) {
-            head.isLeaderNotified = true;
+        if (head.holdsBackLater
+                && head.isForwarded()
+                && head.state() == OperationState.WAITING
+                && head.blocking().markLeaderNotified()) {
             dispatcher.failUndispatched(head.replies);
             replicator.onClientLeft(head);
         }
-        if (head.state == OperationState.DONE) {
+        if (head.state() == OperationState.DONE) {
             waiting.markOrphaned(head);
         }
-        return head.kind != OperationType.WRITE || head.state != OperationState.WAITING;
+        return !head.isWrite() || head.state() != OperationState.WAITING;
     }
 
-    private boolean answerLocal(ReplyQueue replies, QueuedClientCommand head, ReplySink sink) {
-        if (head.local != null) {
-            replies.write(sink, head.local);
+    private boolean answerLocal(QueuedLocalCommand head, ReplySink sink) {
+        Consumer<ReplySink> answer = head.answer();
+        if (answer != null) {
+            head.replies.write(sink, answer);
             return true;
         }
         start(head);
         return false;
     }
 
-    private void start(QueuedClientCommand local) {
-        local.state = OperationState.WAITING;
-        local.start(answer -> inbox.accept(() -> {
-            if (local.state == OperationState.WAITING) {
-                local.state = OperationState.READY;
-                local.local = answer;
+    private void start(QueuedLocalCommand local) {
+        local.start(answer -> inbox.execute(() -> {
+            if (local.state() == OperationState.WAITING) {
+                local.finish(answer);
                 touch(local.replies);
             }
         }));

@@ -16,7 +16,8 @@ import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
+import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,6 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             ReplyScheduler replyScheduler,
             ReadExecutor reads,
             ReplicationRequestDispatcher dispatcher,
-            BlockedClients blockedClients,
             CommandLatencyRecorder times,
             UndeliveredPopRestorer elementRestorer,
             DeliveryAckSender deliveryAcks,
@@ -52,7 +52,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         this.replyScheduler = replyScheduler;
         this.reads = reads;
         this.dispatcher = dispatcher;
-        this.blockedClients = blockedClients;
+        this.blockedClients = dispatcher.blockedClients();
         this.times = times;
     }
 
@@ -64,9 +64,8 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * @param context the context, positioned at the write
      * @return false if the operation has already failed or been answered; the write was then not run
      */
-    boolean answer(QueuedClientCommand write, EntryCommandReader call, AppliedWriteContext context)
-            throws StateMachineFault {
-        if (write.state == OperationState.GONE) {
+    boolean answer(QueuedWrite write, EntryCommandReader call, AppliedWriteContext context) throws StateMachineFault {
+        if (write.state() == OperationState.GONE) {
             return false;
         }
         dispatcher.untrack(write);
@@ -74,18 +73,18 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         if (write.isAbandonedByClient()) {
             replyScheduler.failForDepartedClient(write);
         }
-        if (write.state != OperationState.WAITING) {
+        if (write.state() != OperationState.WAITING) {
             return false; // The client has already got UNKNOWN, and the write takes effect now.
         }
         ReplyQueue replies = write.replies;
         boolean atHead = replies.queue.head() == write;
         replies.guard().mustBeComplete(write.holdsBackLater);
         times.begin();
-        context.observer().begin(!write.forward); // The leader counts a forwarded write.
+        context.observer().begin(!write.isForwarded()); // The leader counts a forwarded write.
         boolean ended;
         keyTracker.beginCommand(write);
         try {
-            ended = commands.run(call, context, write.responder, replies.guard(), sinkFor(write, atHead));
+            ended = commands.run(call, context, write.responder(), replies.guard(), sinkFor(write, atHead));
         } finally {
             keyTracker.endCommand(write);
         }
@@ -124,15 +123,17 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         boolean isDelivered = replies.guard().wasDelivered();
         replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
         replyScheduler.touch(replies);
-        write.deliveryListener = (write.holdsBackLater && isDelivered) ? deliveryAcks.forLastCommand(context) : null;
+        if (write.holdsBackLater) {
+            write.blocking().setDeliveryListener(isDelivered ? deliveryAcks.forLastCommand(context) : null);
+        }
         if (atHead) {
             replyScheduler.trackDelivery(write);
             replyScheduler.pop(replies);
         } else {
             ReplyScheduler.markDone(write);
         }
-        if (write.holdsBackLater && (!isDelivered || write.state == OperationState.FAILED)) {
-            write.isOrphan = true;
+        if (write.holdsBackLater && (!isDelivered || write.state() == OperationState.FAILED)) {
+            write.blocking().markOrphaned();
             elementRestorer.add(context);
         }
     }
@@ -178,12 +179,10 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         for (QueuedClientCommand each = replies.queue.head(); each != null && each != write; each = next) {
             next = each.next;
             boolean atHead = replies.queue.head() == each;
-            boolean isOpen = each.kind == OperationType.READ
-                    && (each.state == OperationState.READY || each.state == OperationState.WAITING);
-            if (isOpen && !needsLeaderReply(each, write)) {
+            if (each instanceof QueuedRead read && !read.isDecided() && !needsLeaderReply(each, write)) {
                 ReplySink sink = sinkFor(each, atHead);
                 if (sink != null) {
-                    reads.answerBefore(write, writeNanos, each, sink, atHead);
+                    reads.answerBefore(write, writeNanos, read, sink, atHead);
                 }
                 ReplyScheduler.markDone(each);
             }
@@ -200,9 +199,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      */
     private static boolean needsLeaderReply(QueuedClientCommand read, QueuedClientCommand write) {
         for (QueuedClientCommand later = read.next;
-                read.forward && later != null && later != write;
+                read.isForwarded() && later != null && later != write;
                 later = later.next) {
-            if (later.forward && (later.kind == OperationType.WRITE || later.isDecided())) {
+            if (later.isForwarded() && (later.isWrite() || later.isDecided())) {
                 return true;
             }
         }

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class WritesAwaitingReplay {
     private final Map<Long, @Nullable ClientRequest[]> byIndex = new HashMap<>();
     private final ReplicationRequestDispatcher dispatcher;
-    private final Consumer<Runnable> afterRequestTimeout;
+    private final BatchExecutor inbox;
+    private final long timeoutNanos;
 
-    WritesAwaitingReplay(ReplicationRequestDispatcher dispatcher, Consumer<Runnable> afterRequestTimeout) {
+    WritesAwaitingReplay(ReplicationRequestDispatcher dispatcher, BatchExecutor inbox, long timeoutNanos) {
         this.dispatcher = dispatcher;
-        this.afterRequestTimeout = afterRequestTimeout;
+        this.inbox = inbox;
+        this.timeoutNanos = timeoutNanos;
     }
 
     boolean isEmpty() {
@@ -34,7 +36,7 @@ final class WritesAwaitingReplay {
         @Nullable ClientRequest[] kept = writes.clone();
         Arrays.fill(kept, 0, Math.min(fromOrdinal, kept.length), null);
         byIndex.put(index, kept);
-        afterRequestTimeout.accept(() -> {
+        inbox.schedule(timeoutNanos, () -> {
             if (byIndex.remove(index, kept)) {
                 failAsUnknown(index, kept);
             }

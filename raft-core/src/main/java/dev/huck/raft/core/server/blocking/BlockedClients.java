@@ -1,22 +1,21 @@
 package dev.huck.raft.core.server.blocking;
 
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.CommandOrigin;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.BlockedCommand;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
+import dev.huck.raft.core.server.queue.BlockingState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -61,12 +60,10 @@ public final class BlockedClients {
 
     private final ReplicatedState state;
     private final Replicator replicator;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final NodeEnvironment environment;
-    private final EventThread timers;
     private final ReplicatedTimeTickScheduler tickScheduler;
-    private final BiConsumer<QueuedClientCommand, String> fail;
-    private final Consumer<QueuedClientCommand> released;
+    private final Listener listener;
     private final Map<CommandPosition, QueuedClientCommand> local = new HashMap<>();
     private final Map<CommandPosition, QueuedClientCommand> atLeader = new HashMap<>();
     /** The blocked commands without a client that a sweep has found and is cancelling. */
@@ -79,44 +76,36 @@ public final class BlockedClients {
     /** The time of the last check at which this node was receiving entries. */
     private long lastReceivingAt;
 
-    /**
-     * Creates a tracker with no blocked clients.
-     *
-     * @param state the replicated state, which holds the blocked commands of all nodes' clients
-     * @param replicator knows which node is the leader
-     * @param inbox runs a task in a batch of the state machine thread
-     * @param timers the state machine thread, for scheduling checks
-     * @param tickScheduler writes cancellations to the log
-     * @param fail answers a write with an error
-     * @param released receives a blocked write that a leader change has cancelled without effect
-     */
+    /** Receives the blocked writes that the state machine will not answer. */
+    public interface Listener {
+        void fail(QueuedClientCommand write, String error);
+
+        /** Receives a write that a leader change has cancelled without effect. */
+        void onReleased(QueuedClientCommand write);
+    }
+
     public BlockedClients(
             ReplicatedState state,
             Replicator replicator,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             NodeEnvironment environment,
-            EventThread timers,
             ReplicatedTimeTickScheduler tickScheduler,
-            BiConsumer<QueuedClientCommand, String> fail,
-            Consumer<QueuedClientCommand> released) {
+            Listener listener) {
         this.state = state;
         this.replicator = replicator;
         this.inbox = inbox;
         this.environment = environment;
-        this.timers = timers;
         this.tickScheduler = tickScheduler;
-        this.fail = fail;
-        this.released = released;
+        this.listener = listener;
     }
 
     /** Records that a write has run and blocked. */
     public void onBlocked(QueuedClientCommand write, CommandPosition id) {
-        if (write.forward) {
+        if (write.isForwarded()) {
             onBlockedAtLeader(write, id);
             return;
         }
-        write.hasBlocked = true;
-        write.blockedAs = id;
+        write.blocking().blockHere(id);
         local.put(id, write);
         write.replies.blockedCommand = id;
         if (!isCheckScheduled) {
@@ -144,27 +133,25 @@ public final class BlockedClients {
      * not send it.
      */
     public void onBlockedAtLeader(QueuedClientCommand write, @Nullable CommandPosition id) {
-        write.hasBlocked = true;
-        write.isBlockedAtLeader = true;
+        write.blocking().blockAtLeader(id);
         write.replies.blockedAtLeader = write;
         if (id != null) {
-            write.blockedAs = id;
             atLeader.put(id, write);
         }
     }
 
     /** Stops tracking an answered operation if it was blocked at the leader. */
     public void onCompletedAtLeader(QueuedClientCommand operation) {
-        if (operation.isBlockedAtLeader) {
+        if (operation.isBlockedAtLeader()) {
             operation.replies.blockedAtLeader = null;
-            atLeader.remove(operation.blockedAs);
+            atLeader.remove(operation.blockedAs());
         }
     }
 
     /** Stops tracking an operation that has failed, although its command may stay blocked in the replicated state. */
     public void onFailed(QueuedClientCommand operation) {
         onCompletedAtLeader(operation);
-        if (operation.blockedAs != null && local.remove(operation.blockedAs, operation)) {
+        if (operation.blockedAs() != null && local.remove(operation.blockedAs(), operation)) {
             operation.replies.blockedCommand = null;
             scheduleSweep();
         }
@@ -175,13 +162,13 @@ public final class BlockedClients {
      * command.
      */
     public void markOrphaned(QueuedClientCommand operation) {
-        if (!operation.holdsBackLater || operation.isOrphan) {
+        if (!operation.holdsBackLater || !operation.blocking().markOrphaned()) {
             return;
         }
-        operation.isOrphan = true;
         CommandOrigin origin = operation.origin;
-        if (operation.blockedAs != null) {
-            orphans.add(operation.blockedAs);
+        CommandPosition position = operation.blockedAs();
+        if (position != null) {
+            orphans.add(position);
         } else if (origin != null) {
             orphans.add(origin);
         }
@@ -202,21 +189,12 @@ public final class BlockedClients {
         }
     }
 
-    /** Resets a write that a leader change has cancelled, before the write is dispatched again. */
-    public void resetForResubmission(QueuedClientCommand write) {
-        onCompletedAtLeader(write);
-        write.rank = write.blockedAs == null ? write.rank : rank(write.blockedAs);
-        write.isReleased = false;
-        write.isBlockedAtLeader = false;
-        write.blockedAs = null;
-    }
-
     /**
      * Handles the disconnect of an operation's client. Returns whether the operation was a locally proposed blocked
      * command, which is then cancelled on all nodes.
      */
     public boolean onClientLeft(QueuedClientCommand operation) {
-        CommandPosition id = operation.blockedAs;
+        CommandPosition id = operation.blockedAs();
         if (id == null || local.remove(id) == null) {
             return false;
         }
@@ -247,7 +225,7 @@ public final class BlockedClients {
                 && state.blockedCommands().size() > local.size()
                 && replicator.ownsAllBlockedCommands(state.term())) {
             isSweeping = true;
-            timers.schedule(SWEEP_DELAY_NANOS, () -> inbox.accept(this::sweep));
+            inbox.schedule(SWEEP_DELAY_NANOS, this::sweep);
         }
     }
 
@@ -272,7 +250,7 @@ public final class BlockedClients {
                 term,
                 state.blockedCommands().capture().stream()
                         .filter(command -> !command.keptBytes().hasRemaining())
-                        .map(command -> rank(command.id()))
+                        .map(command -> BlockingState.rankOf(command.id()))
                         .toList());
         if (state.blockedCommands().isEmpty()) {
             return;
@@ -280,12 +258,13 @@ public final class BlockedClients {
         Set<CommandPosition> withKeptData = Stream.concat(local.keySet().stream(), atLeader.keySet().stream())
                 .filter(this::hasKeptData)
                 .collect(Collectors.toSet());
-        release(index, write -> (withKeptData.contains(write.blockedAs) ? failing(KEPT_DATA_LOST) : released)
-                .accept(write));
-    }
-
-    private static long rank(CommandPosition id) {
-        return id.packed() == 0 ? ClientRequest.LAST_RANK : id.packed();
+        release(index, write -> {
+            if (withKeptData.contains(write.blockedAs())) {
+                listener.fail(write, KEPT_DATA_LOST);
+            } else {
+                listener.onReleased(write);
+            }
+        });
     }
 
     private boolean hasKeptData(CommandPosition id) {
@@ -317,7 +296,7 @@ public final class BlockedClients {
     }
 
     private Consumer<QueuedClientCommand> failing(String error) {
-        return write -> fail.accept(write, error);
+        return write -> listener.fail(write, error);
     }
 
     /**
@@ -346,7 +325,7 @@ public final class BlockedClients {
             end(id -> true, failing(OUTCOME_MISSED));
         }
         if (!local.isEmpty()) {
-            timers.schedule(ISOLATION_CHECK_NANOS, () -> inbox.accept(this::checkIsolation));
+            inbox.schedule(ISOLATION_CHECK_NANOS, this::checkIsolation);
         } else {
             isCheckScheduled = false;
         }

@@ -9,6 +9,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -50,7 +50,7 @@ public final class DeliveryAckSender {
 
     private final EventThread thread;
     private final LongSupplier clock;
-    private final Supplier<Client> clients;
+    private final InternalClients clients;
     /**
      * The acknowledgements of commands that the leader answered before this node applied them. The key is the log
      * position of a blocked command, and otherwise the command's origin.
@@ -77,14 +77,7 @@ public final class DeliveryAckSender {
         }
     }
 
-    /**
-     * Creates a sender with no pending acknowledgements.
-     *
-     * @param thread the state machine thread
-     * @param clock returns monotonic time in nanoseconds
-     * @param clients opens a client with all permissions
-     */
-    public DeliveryAckSender(EventThread thread, LongSupplier clock, Supplier<Client> clients) {
+    public DeliveryAckSender(EventThread thread, LongSupplier clock, InternalClients clients) {
         this.thread = thread;
         this.clock = clock;
         this.expectedUntil = clock.getAsLong();
@@ -169,7 +162,7 @@ public final class DeliveryAckSender {
     private void sendGathered() {
         List<DeliveryAck> all = gathered;
         gathered = new ArrayList<>();
-        Client client = clients.get();
+        Client client = clients.openForwarding();
         CompletableFuture<?>[] answers =
                 all.stream().map(each -> send(client, each)).toArray(CompletableFuture[]::new);
         var unused = CompletableFuture.allOf(answers).thenRun(client::close);

@@ -9,6 +9,7 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class UndeliveredPopRestorer {
     private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
 
     private final EventThread thread;
-    private final Supplier<Client> clients;
+    private final InternalClients clients;
     /**
      * The push-backs added in the current batch, newest first. This order restores the original order of elements
      * popped from one end of a queue.
@@ -60,13 +61,7 @@ public final class UndeliveredPopRestorer {
      */
     private record PushBackWrite(Command command, long index, long maxFailures) {}
 
-    /**
-     * Creates a restorer with no pending push-backs.
-     *
-     * @param thread the state machine thread
-     * @param clients opens a client with all permissions
-     */
-    public UndeliveredPopRestorer(EventThread thread, Supplier<Client> clients) {
+    public UndeliveredPopRestorer(EventThread thread, InternalClients clients) {
         this.thread = thread;
         this.clients = clients;
     }
@@ -113,7 +108,7 @@ public final class UndeliveredPopRestorer {
         if (write != null) {
             ask(session == 0 ? OPEN : inSession(write.command), session == 0 ? this::opened : this::answered);
         } else if (session != 0) {
-            ProposedWriteSender.send(clients.get(), Command.of("RAFT", "SESSION", "CLOSE", session));
+            ProposedWriteSender.send(clients.openForwarding(), Command.of("RAFT", "SESSION", "CLOSE", session));
             session = 0;
         }
     }
@@ -127,7 +122,7 @@ public final class UndeliveredPopRestorer {
     }
 
     private void ask(Command command, Consumer<Answer> then) {
-        Client client = clients.get();
+        Client client = clients.openForwarding();
         var unused = client.ask(command).thenAccept(answer -> {
             client.close();
             thread.schedule(0, () -> then.accept(answer));

@@ -163,7 +163,7 @@ final class AclCommands {
     // ---- subcommands that change users through the log
 
     static void requireAllMembersSupportAcl(GroupChannel client) {
-        if (!client.runner().allSupportBlocking()) {
+        if (!client.context().current().allSupportBlocking()) {
             throw new CommandException("ERR users need all members to run a newer version of Huck: update them first");
         }
     }

@@ -123,7 +123,7 @@ final class ConfigCommands {
 
     private void get(GroupChannel client, Command command) {
         Consumer<Reply> respond = reply -> get(client.context().machine(), command, reply);
-        if (client.runner().isLoadingSnapshot()) {
+        if (client.runner().persistence().isLoadingSnapshot()) {
             client.answerOnMachineThread(respond, command); // Until then, the state machine may be an empty one.
         } else {
             client.answer(respond, command);

@@ -92,7 +92,7 @@ final class InfoCommand {
     /** Answers on the state machine thread, or on the connection's thread while a snapshot is being loaded. */
     void answer(GroupChannel client, Command command) {
         Progress loading = snapshotStore.loading();
-        NodeStatus starting = client.runner().startupStatus();
+        NodeStatus starting = client.runner().startup().status();
         if ((loading == null && starting == null) || client.isBusy()) {
             client.answerOnMachineThread(
                     reply -> reply.verbatim(text(command, wantsCommands -> sections(client, wantsCommands))), command);

@@ -45,12 +45,12 @@ final class InfoStatistics {
     static void persistence(
             GroupChannel client, boolean isSaving, long lastSaveSeconds, BiConsumer<String, Object> line) {
         StateMachineRunner runner = client.runner();
-        int inProgress = isSaving || runner.isWritingSnapshot() ? 1 : 0;
-        String status = runner.snapshotFailure() == null ? "ok" : "err";
+        int inProgress = isSaving || runner.persistence().snapshots().isWriting() ? 1 : 0;
+        String status = runner.persistence().snapshots().lastFailure() == null ? "ok" : "err";
         line.accept("rdb_bgsave_in_progress", inProgress);
         line.accept("rdb_last_save_time", lastSaveSeconds);
         line.accept("rdb_last_bgsave_status", status);
-        line.accept("rdb_last_bgsave_time_sec", runner.lastSnapshotSeconds());
+        line.accept("rdb_last_bgsave_time_sec", runner.persistence().snapshots().lastSeconds());
         line.accept("rdb_saves", client.context().metrics().get("snapshots_taken"));
         line.accept("aof_rewrite_in_progress", inProgress);
         line.accept("aof_last_bgrewrite_status", status);

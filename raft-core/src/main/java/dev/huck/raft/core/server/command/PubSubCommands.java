@@ -103,7 +103,7 @@ final class PubSubCommands {
     }
 
     private static void publish(GroupChannel client, Command command, boolean sharded) {
-        if (!client.runner().allSupportBlocking()) {
+        if (!client.context().current().allSupportBlocking()) {
             throw new CommandException(
                     "ERR messages need all members to run a newer version of Huck: update them first");
         }
@@ -121,7 +121,8 @@ final class PubSubCommands {
                         .help(help, arguments),
                 (client, command) -> client.answerLater(
                         () -> client.runner()
-                                .latestSubscriberCounts()
+                                .subscriberReporter()
+                                .latestCounts(client.runner().readBarrier()::passWithin)
                                 .thenApply(counts -> reply -> counts.get().answerPubSub(command, reply)),
                         command));
     }

@@ -85,14 +85,15 @@ public final class ReadinessCheck {
 
     /** Runs all health checks. */
     public static Health of(ClusterAdmin cluster, StateMachineRunner runner) {
-        if (runner.isStarting()) {
-            String detail = runner.isLoadingSnapshot() ? "is loading a snapshot" : "waits for the log to be read";
+        if (runner.startup().isStarting()) {
+            String detail =
+                    runner.persistence().isLoadingSnapshot() ? "is loading a snapshot" : "waits for the log to be read";
             return new Health(List.of(new Check("node", true, "runs"), new Check("machine", false, detail)));
         }
         NodeStatus status = cluster.status();
         boolean stopped = status.role() == Role.SHUTDOWN;
         boolean runs = !stopped && !cluster.isStopping();
-        String snapshotFailure = runner.snapshotFailure();
+        String snapshotFailure = runner.persistence().snapshots().lastFailure();
         return new Health(List.of(
                 new Check("node", runs, runs ? "runs" : stopped ? "has stopped" : "is stopping"),
                 checkCluster(cluster, status),
@@ -130,13 +131,13 @@ public final class ReadinessCheck {
     }
 
     private static Check checkMachine(ClusterAdmin cluster, NodeStatus status, StateMachineRunner runner) {
-        if (runner.isLoadingSnapshot()) {
+        if (runner.persistence().isLoadingSnapshot()) {
             return new Check("machine", false, "is loading a snapshot");
         }
         if (runner.outOfServiceError() != null) {
             return new Check("machine", false, "is being rebuilt");
         }
-        if (isStuck(runner.stalledNanos())) {
+        if (isStuck(runner.health().stalledNanos())) {
             return new Check("machine", false, "has answered nothing" + FOR_TOO_LONG);
         }
         long behind = Math.max(status.commitIndex(), cluster.leaderCommitIndex()) - status.appliedIndex();
@@ -148,7 +149,7 @@ public final class ReadinessCheck {
      * that restarted the node would keep them from ever finishing.
      */
     private static Check checkThreads(ClusterAdmin cluster, StateMachineRunner runner) {
-        if (isStuck(runner.callbackStalledNanos())) {
+        if (isStuck(runner.health().callbackStalledNanos())) {
             return new Check(Health.THREADS, false, "a listener or callback has blocked the machine" + FOR_TOO_LONG);
         }
         boolean isBlocked = isStuck(cluster.eventLoopStalledNanos());
@@ -159,7 +160,8 @@ public final class ReadinessCheck {
     /** Whether a thread or the disk has stalled, or the state machine is out of service. */
     public static boolean isFailing(ClusterAdmin cluster, StateMachineRunner runner) {
         return runner.outOfServiceError() != null
-                || (isStuck(runner.stalledNanos()) && !runner.isLoadingSnapshot())
+                || (isStuck(runner.health().stalledNanos())
+                        && !runner.persistence().isLoadingSnapshot())
                 || isStuck(cluster.diskStalledNanos())
                 || !checkThreads(cluster, runner).passed();
     }

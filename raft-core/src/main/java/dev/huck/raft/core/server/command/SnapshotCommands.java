@@ -60,6 +60,7 @@ final class SnapshotCommands {
                 (client, command) -> client.answerLater(
                         () -> client.runner()
                                 .readBarrier()
+                                .pass()
                                 .thenCompose(passed -> upToDateSnapshot())
                                 .thenApply(newest -> reply -> describe(newest, reply)),
                         command));

@@ -10,6 +10,7 @@ import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,7 +88,7 @@ final class ChannelSubscriptions {
             return;
         }
         isTracking = true;
-        pipeline.enqueueBarrier(QueuedClientCommand.local(replies, sink -> {
+        pipeline.enqueueBarrier(new QueuedLocalCommand(replies, sink -> {
             runner.startTracking(replies, options, mayRead);
             sink.ok();
         }));
@@ -96,8 +97,8 @@ final class ChannelSubscriptions {
     private void stopTracking() {
         if (isTracking) {
             isTracking = false;
-            pipeline.enqueueMandatory(QueuedClientCommand.local(
-                    replies, sink -> runner.keyTracker().stop(replies)));
+            pipeline.enqueueMandatory(
+                    new QueuedLocalCommand(replies, sink -> runner.keyTracker().stop(replies)));
         }
     }
 
@@ -106,7 +107,7 @@ final class ChannelSubscriptions {
         stopTracking();
         if (listens) {
             listens = false;
-            pipeline.enqueueMandatory(QueuedClientCommand.deferred(replies, () -> {
+            pipeline.enqueueMandatory(QueuedLocalCommand.deferred(replies, () -> {
                 unsubscribe();
                 return runner.subscriberReporter()
                         .whenReported()
@@ -131,7 +132,7 @@ final class ChannelSubscriptions {
     /** A queued command that changes the connection's subscriptions. Its methods run on the state machine thread. */
     private final class SubscriptionChange {
         private final Consumer<ClientSubscriptions> task;
-        private final QueuedClientCommand operation = QueuedClientCommand.deferred(replies, this::answer);
+        private final QueuedLocalCommand operation = QueuedLocalCommand.deferred(replies, this::answer);
         private boolean hasRun;
         /** Completes when the cluster counts the change; null until the change waits for that. */
         private @Nullable CompletionStage<Void> counted;
@@ -180,8 +181,9 @@ final class ChannelSubscriptions {
             if (!hasRun) {
                 run();
                 // Of pipelined changes only the last one waits, so that they share log entries.
-                QueuedClientCommand next = operation.next;
-                if (next != null && next.changesSubscriptions && subscriptions().canHoldMore()) {
+                if (operation.next instanceof QueuedLocalCommand next
+                        && next.changesSubscriptions
+                        && subscriptions().canHoldMore()) {
                     return CompletableFuture.completedFuture(ChannelSubscriptions::writeNothing);
                 }
             }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.queue.ClientCommandQueue;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ final class ClientCommandBatch {
             arrivedAt = clock.getAsLong();
         }
         operation.arrivedAt = arrivedAt;
-        if (operation.kind == QueuedClientCommand.OperationType.READ) {
+        if (operation instanceof QueuedRead) {
             if (reads++ == 0) {
                 readsAt = count == 0 ? arrivedAt : clock.getAsLong();
             }

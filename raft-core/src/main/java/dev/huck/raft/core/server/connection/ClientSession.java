@@ -114,7 +114,9 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
     /** Returns the channels, after opening a router if the cluster has shards, or if the command selects a group. */
     private ClientChannels channelsFor(@Nullable Command command) {
         ClientChannels current = channels;
-        if (current instanceof GroupChannel && routers != null && !runner.isStarting()) {
+        if (current instanceof GroupChannel
+                && routers != null
+                && !runner.startup().isStarting()) {
             boolean needsRouter = (routers.routesToShards() && home.caller().attachment() == null)
                     || (command != null && selectsAnotherGroup(command));
             if (needsRouter) {

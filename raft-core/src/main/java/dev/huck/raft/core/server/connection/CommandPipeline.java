@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
@@ -12,6 +13,7 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +180,7 @@ final class CommandPipeline {
         if (isIdle()) {
             answerNow(respond);
         } else {
-            enqueueMandatory(QueuedClientCommand.local(replies, respond));
+            enqueueMandatory(new QueuedLocalCommand(replies, respond));
         }
     }
 
@@ -186,7 +188,7 @@ final class CommandPipeline {
     void pause(long nanos) {
         backpressure.suspendReading();
         enqueueMandatory(
-                QueuedClientCommand.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
+                QueuedLocalCommand.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
                     backpressure.resumeReading();
                     return reply -> {};
                 })));
@@ -219,7 +221,7 @@ final class CommandPipeline {
         if (isIdle()) {
             answerNow(write);
         } else {
-            enqueue(QueuedClientCommand.local(replies, write), command);
+            enqueue(new QueuedLocalCommand(replies, write), command);
         }
     }
 
@@ -234,7 +236,7 @@ final class CommandPipeline {
         // A long error message may quote anything that the client has sent, so it counts against the budget.
         long length = message.length() <= MAX_UNCHARGED_ERROR_LENGTH ? 0 : 2L * message.length();
         boolean kept = backpressure.hasMemoryFor(length);
-        QueuedClientCommand error = QueuedClientCommand.local(replies, kept ? write : sink -> sink.error(BUSY));
+        QueuedClientCommand error = new QueuedLocalCommand(replies, kept ? write : sink -> sink.error(BUSY));
         error.cost += kept ? length : 0;
         enqueueMandatory(error);
     }
@@ -245,7 +247,7 @@ final class CommandPipeline {
             return;
         }
         List<QueuedClientCommand> toReplicator = forReplicator;
-        if (!from.isForReplicator()) {
+        if (from instanceof QueuedLocalCommand || from.consistency() == Consistency.LOW) {
             // All earlier operations may be answered already, and then no other event would trigger this operation.
             runner.wake(replies);
         }

@@ -169,7 +169,7 @@ public final class ConnectionCallerIdentity implements Caller {
 
     @Override
     public int version() {
-        return runner.versionInUse();
+        return runner.startup().versionInUse();
     }
 
     @Override

@@ -20,10 +20,12 @@ import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.apply.StateMachineStartup;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -150,7 +152,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         String refusal = resolved.refusal();
         pipeline.countAs(isExternal ? calls.counterOf(resolved) : null);
         if (mustWaitForStartup(command)) {
-            error(StateMachineRunner.STARTING_ERROR);
+            error(StateMachineStartup.STARTING_ERROR);
         } else if (refusal != null) {
             refuse(command, lookup, refusal);
         } else {
@@ -247,7 +249,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** {@code PING} waits too, because tools take its reply as the sign that the node has started. */
     boolean mustWaitForStartup(Command command) {
-        return runner.isStarting()
+        return runner.startup().isStarting()
                 && switch (command.name()) {
                     case "info", "auth", "hello", "select", "quit" -> false;
                     case "client" -> command.count() == 0 || !(command.is(0, "setname") || command.is(0, "setinfo"));
@@ -335,13 +337,12 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */
     public void answerOnMachineThread(Consumer<? super Reply> respond, Command command) {
-        pipeline.enqueue(
-                QueuedClientCommand.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
+        pipeline.enqueue(new QueuedLocalCommand(replies, sink -> replies.guard().run(sink, respond, command)), command);
     }
 
     /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
     public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
-        pipeline.enqueue(QueuedClientCommand.deferred(replies, starter), command);
+        pipeline.enqueue(QueuedLocalCommand.deferred(replies, starter), command);
     }
 
     /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
@@ -476,7 +477,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Returns the Redis version that matches the commands that the cluster has enabled. Thread-safe. */
     public String redisVersion() {
-        return context.machine().redisVersion(runner.versionInUse());
+        return context.machine().redisVersion(runner.startup().versionInUse());
     }
 
     @Override

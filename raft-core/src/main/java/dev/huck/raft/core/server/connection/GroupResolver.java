@@ -23,7 +23,8 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
         if (hasReplayedLog() && context.cluster().status().leader().isEmpty()) {
             return CompletableFuture.completedFuture(directory.get());
         }
-        return runner.readBarrier(2 * context.replicator().electionTimeoutMaxNanos())
+        return runner.readBarrier()
+                .passWithin(2 * context.replicator().electionTimeoutMaxNanos())
                 .handle((passed, failure) -> {
                     if (failure != null && !hasReplayedLog()) {
                         throw new HuckException.NotLeader(
@@ -46,6 +47,6 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
 
     /** Whether this node's directory and users are at least as new as they were when the node last stopped. */
     public boolean hasReplayedLog() {
-        return runner.versionInUse() > 0;
+        return runner.startup().versionInUse() > 0;
     }
 }

@@ -241,7 +241,7 @@ public final class LocalClient implements InternalClient {
                 synchronized (pendingAnswers) {
                     pendingAnswers.add(answer);
                 }
-                if (awaitingStartup.isEmpty() && !runner.isStarting()) {
+                if (awaitingStartup.isEmpty() && !runner.startup().isStarting()) {
                     run(task, now);
                 } else {
                     awaitingStartup.add(task);
@@ -258,7 +258,7 @@ public final class LocalClient implements InternalClient {
     }
 
     private boolean isOnNeededThread() {
-        return runner.isOnEngineThread() || commands.context().group().isOnGroupThread();
+        return runner.health().isOnEngineThread() || commands.context().group().isOnGroupThread();
     }
 
     /** Makes a new in-process client of the default group use the given group, and returns that client. */
@@ -289,7 +289,7 @@ public final class LocalClient implements InternalClient {
         } finally {
             lock.unlock();
         }
-        runner.runCallback(() -> now.forEach(Runnable::run));
+        runner.health().runCallback(() -> now.forEach(Runnable::run));
     }
 
     @Override
@@ -340,7 +340,7 @@ public final class LocalClient implements InternalClient {
                 }
             }
             if (now != completions) {
-                runner.runCallback(() -> now.forEach(Runnable::run));
+                runner.health().runCallback(() -> now.forEach(Runnable::run));
             }
         }
 

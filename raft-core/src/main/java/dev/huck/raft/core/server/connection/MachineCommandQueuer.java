@@ -19,6 +19,10 @@ import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
+import dev.huck.raft.core.server.queue.QueuedLocalCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.time.Duration;
 import java.util.Objects;
@@ -66,8 +70,9 @@ final class MachineCommandQueuer {
     }
 
     private void markTracking(QueuedClientCommand operation) {
-        operation.isFromTrackingClient = subscriptions.isTracking();
-        operation.isCacheable = subscriptions.isTracking() && caller.settings().isCacheable();
+        if (subscriptions.isTracking()) {
+            operation.tracking = caller.settings().isCacheable() ? Tracking.CACHEABLE : Tracking.ON;
+        }
     }
 
     /** Routes a state machine command. Unset read options are taken from the connection's defaults. */
@@ -83,16 +88,17 @@ final class MachineCommandQueuer {
     /** Queues an internal command as a write, without asking the state machine. */
     void write(Command command) {
         routing.reset();
-        pipeline.enqueueForReplicator(QueuedClientCommand.write(replies, command, routing), command);
+        pipeline.enqueueForReplicator(new QueuedWrite(replies, command, null), command);
     }
 
     /** Queues a command that a follower has already routed as a write. */
     void writeRouted(Command command, @Nullable CommandOrigin origin, long rank) {
         routing.reset();
-        QueuedClientCommand write = QueuedClientCommand.write(replies, command, routing);
-        write.responder = WriteExecutor.APPLY_TIME_RESPONDER;
+        QueuedWrite write = new QueuedWrite(replies, command, WriteExecutor.APPLY_TIME_RESPONDER);
         write.origin = origin;
-        write.rank = rank;
+        if (rank != QueuedWrite.NO_RANK) {
+            write.blocking().setRank(rank);
+        }
         pipeline.enqueueForReplicator(write, command);
     }
 
@@ -128,8 +134,10 @@ final class MachineCommandQueuer {
         }
         switch (routing.call()) {
             case WRITE -> {
-                QueuedClientCommand write = QueuedClientCommand.write(replies, whole, routing);
-                write.rank = routing.mayBlock() ? QueuedClientCommand.LAST_RANK : QueuedClientCommand.NO_RANK;
+                QueuedWrite write = new QueuedWrite(replies, whole, routing.responder());
+                if (routing.mayBlock()) {
+                    write.blocking().setRank(QueuedWrite.LAST_RANK);
+                }
                 markTracking(write);
                 pipeline.holdBack(write, routing.mayBlock());
                 pipeline.enqueueForReplicator(write, whole);
@@ -164,7 +172,7 @@ final class MachineCommandQueuer {
         } else if (preparation != null) {
             CommandPreparer.PreparedExecution execution = context.preparer()
                     .newExecution(context, runner, replies, caller, preparation, withDefaults(requested));
-            QueuedClientCommand prepared = QueuedClientCommand.deferred(replies, () -> {
+            QueuedLocalCommand prepared = QueuedLocalCommand.deferred(replies, () -> {
                 // The command runs for an internal connection, so the keys that it reads are not tracked.
                 runner.keyTracker().onUntrackedReply(Objects.requireNonNull(replies.queue.head()));
                 return execution.begin();
@@ -180,7 +188,7 @@ final class MachineCommandQueuer {
         Function<ByteConnection, ByteHandler> opener = Objects.requireNonNull(routing.opener());
         Supplier<Client> client = caller.clientsOfCurrentUser();
         replies.backpressure.suspendReading();
-        QueuedClientCommand handOver = QueuedClientCommand.deferred(replies, () -> {
+        QueuedClientCommand handOver = QueuedLocalCommand.deferred(replies, () -> {
             replies.flushReplies();
             if (connection.takeOver(opener, client)) {
                 return new CompletableFuture<>();
@@ -210,18 +218,18 @@ final class MachineCommandQueuer {
         ReadOptions options = withDefaults(requested);
         Consistency level = routing.isLocalRead() ? Consistency.HIGH : options.consistency();
         Duration maxStale = options.maxStale();
-        QueuedClientCommand read = QueuedClientCommand.read(
+        QueuedRead read = new QueuedRead(
                 replies,
                 command,
                 level != null ? level : runner.defaultConsistency(),
                 maxStale == null ? -1 : nanos(maxStale),
                 options.minIndex(),
-                routing,
                 epoch);
+        read.route(routing);
         read.isNoTouch = caller.isNoTouch();
         read.dependsOnCaller = caller.wasInspected() || subscriptions.isTracking() || read.isNoTouch;
         markTracking(read);
-        if (read.isForReplicator()) {
+        if (read.consistency() != Consistency.LOW) {
             pipeline.enqueueForReplicator(read, command);
         } else {
             pipeline.enqueue(read, command);

@@ -82,19 +82,17 @@ public final class ServerWiring implements ConnectedClients {
                 env::wallNanos,
                 group);
         StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
+                host,
                 replicator,
+                cluster,
                 digestChannel,
-                host.heap(),
-                host.metrics(),
-                counters.slowLog,
-                counters::trackingLimit,
+                snapshots,
+                counters,
                 users,
                 own,
                 pubSub,
-                cluster::isUnresponsive,
-                command -> commands.lookUp(command).spec(),
-                host.files());
-        this.runner = new StateMachineRunner(env, options, state, snapshots, shared, this);
+                command -> commands.lookUp(command).spec());
+        this.runner = new StateMachineRunner(state, shared, this);
         state.observer().reportTo(counters, this::specOf, this::monitorScript);
     }
 

@@ -7,7 +7,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReply;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.model.message.DigestMessage.DigestRequest;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateDigest;
 import java.util.Comparator;
@@ -32,8 +32,7 @@ public final class DivergenceDetector {
 
     private final long self;
     private final StateDigestChannel channel;
-    private final EventThread thread;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final LongSupplier clock;
     private final ClockSkewMonitor clocks;
@@ -119,14 +118,12 @@ public final class DivergenceDetector {
      */
     public DivergenceDetector(
             StateDigestChannel channel,
-            EventThread thread,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             ReplicatedState state,
             LongSupplier clock,
             Consumer<StateDivergence> listener) {
         this.self = channel.self();
         this.channel = channel;
-        this.thread = thread;
         this.inbox = inbox;
         this.state = state;
         this.clock = clock;
@@ -147,7 +144,7 @@ public final class DivergenceDetector {
     }
 
     private void scheduleReport(long delayNanos) {
-        thread.schedule(delayNanos, () -> inbox.accept(this::broadcastDigest));
+        inbox.schedule(delayNanos, this::broadcastDigest);
     }
 
     public void stop() {
@@ -254,13 +251,11 @@ public final class DivergenceDetector {
     }
 
     private void onTimeout(DivergenceSearch of, Runnable otherwise) {
-        thread.schedule(
-                RESPONSE_TIMEOUT_NANOS,
-                () -> inbox.accept(() -> {
-                    if (inquiry == of) {
-                        otherwise.run();
-                    }
-                }));
+        inbox.schedule(RESPONSE_TIMEOUT_NANOS, () -> {
+            if (inquiry == of) {
+                otherwise.run();
+            }
+        });
     }
 
     /** Responds to another member's request for the digest at an index. */

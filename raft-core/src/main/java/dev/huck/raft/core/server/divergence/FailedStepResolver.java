@@ -5,6 +5,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ApplyStep;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies;
@@ -13,14 +14,13 @@ import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.FailedStepCommand.Kind;
 import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import java.io.IOError;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -53,8 +53,8 @@ public final class FailedStepResolver {
     private final ApplyStepPolicies policies;
     private final StateMachineRebuilder rebuilder;
     private final Replicator replicator;
-    private final Supplier<InternalClient> clients;
-    private final BiConsumer<Long, Runnable> timers;
+    private final InternalClients clients;
+    private final BatchExecutor inbox;
 
     /** The steps that this node has completed and another member has reported, until the log has a decision. */
     private final Set<ApplyStep> owedDecisions = new HashSet<>();
@@ -84,28 +84,22 @@ public final class FailedStepResolver {
         }
     }
 
-    /**
-     * Creates a resolver that awaits no decision.
-     *
-     * @param self this node's store id
-     * @param clients opens a client whose writes reach the leader from any node
-     * @param timers runs a task on the state machine thread after a delay in nanoseconds
-     */
+    /** @param self this node's store id */
     public FailedStepResolver(
             long self,
             ReplicatedState state,
             ApplyStepPolicies policies,
             StateMachineRebuilder rebuilder,
             Replicator replicator,
-            Supplier<InternalClient> clients,
-            BiConsumer<Long, Runnable> timers) {
+            InternalClients clients,
+            BatchExecutor inbox) {
         this.self = self;
         this.state = state;
         this.policies = policies;
         this.rebuilder = rebuilder;
         this.replicator = replicator;
         this.clients = clients;
-        this.timers = timers;
+        this.inbox = inbox;
     }
 
     /** Records the last index in the log at startup. An earlier process may have applied the entries up to it. */
@@ -196,7 +190,7 @@ public final class FailedStepResolver {
             awaitDecision(new PendingDecision(step, null), entry);
             return false;
         } else if (command.kind() != Kind.DROP && policy != Policy.RUN && owedDecisions.add(step)) {
-            timers.accept(0L, () -> sendOwedDecision(step));
+            inbox.schedule(0, () -> sendOwedDecision(step));
         }
         return true;
     }
@@ -206,7 +200,7 @@ public final class FailedStepResolver {
             owedDecisions.remove(step); // A state machine that is being rebuilt will apply the report again.
         } else if (owedDecisions.contains(step)) {
             send(Kind.RUN, step, self);
-            timers.accept(RESEND_NANOS, () -> sendOwedDecision(step));
+            inbox.schedule(RESEND_NANOS, () -> sendOwedDecision(step));
         }
     }
 
@@ -217,10 +211,10 @@ public final class FailedStepResolver {
         // Whatever causes the next rebuild, this node must not get past the step without a decision.
         policies.set(awaited.step, Policy.TRIAL, awaited.step.index());
         awaited.lastReadIndex = entry.index() - 1;
-        timers.accept(0L, () -> sendUntilDecided(awaited));
+        inbox.schedule(0, () -> sendUntilDecided(awaited));
         Throwable failure = awaited.failure;
         if (failure != null) {
-            timers.accept(awaited.isAfterTrial ? NEXT_TRIAL_NANOS : FIRST_TRIAL_NANOS, () -> {
+            inbox.schedule(awaited.isAfterTrial ? NEXT_TRIAL_NANOS : FIRST_TRIAL_NANOS, () -> {
                 if (pending == awaited) {
                     pending = null;
                     rebuilder.failed(failure, awaited.step.index());
@@ -250,7 +244,7 @@ public final class FailedStepResolver {
         if (pending != null) {
             replicator.applied(entry.index()); // The replicator sends only a limited number of unapplied entries.
             if (awaited.votes.size() > votesBefore && mayDrop(awaited)) {
-                timers.accept(0L, () -> sendNext(awaited));
+                inbox.schedule(0, () -> sendNext(awaited));
             }
         }
     }
@@ -291,7 +285,7 @@ public final class FailedStepResolver {
     private void sendUntilDecided(PendingDecision awaited) {
         if (pending == awaited) {
             sendNext(awaited);
-            timers.accept(RESEND_NANOS, () -> sendUntilDecided(awaited));
+            inbox.schedule(RESEND_NANOS, () -> sendUntilDecided(awaited));
         }
     }
 
@@ -327,7 +321,7 @@ public final class FailedStepResolver {
     }
 
     private void send(Kind kind, ApplyStep step, long argument) {
-        InternalClient client = clients.get();
+        InternalClient client = clients.openForwarding();
         var unused = client.write(new FailedStepCommand(kind, step, argument).encode())
                 .thenRun(client::close);
     }

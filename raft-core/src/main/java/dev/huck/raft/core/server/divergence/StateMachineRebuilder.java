@@ -3,13 +3,12 @@ package dev.huck.raft.core.server.divergence;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import java.io.IOException;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -22,8 +21,7 @@ public final class StateMachineRebuilder {
     private static final long MIN_BACK_OFF_NANOS = 100_000_000L;
     private static final long MAX_BACK_OFF_NANOS = 10_000_000_000L;
 
-    private final EventThread thread;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final WriteExecutor executor;
     private final Replicator replicator;
@@ -41,23 +39,12 @@ public final class StateMachineRebuilder {
     /** Whether the node is stopping, so that no rebuild starts. Thread-safe. */
     private volatile boolean stopped;
 
-    /**
-     * Creates a rebuilder for the given state.
-     *
-     * @param thread the state machine thread
-     * @param inbox runs a task in a batch of the state machine thread
-     * @param executor runs the state machine's writes
-     * @param replicator is notified of failures, divergences and completed rebuilds
-     * @param listener is notified when the state is taken out of service or replaced
-     */
     public StateMachineRebuilder(
-            EventThread thread,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
             ReplicatedStateListener listener) {
-        this.thread = thread;
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
@@ -98,7 +85,7 @@ public final class StateMachineRebuilder {
                 + " node); nothing was done, try again");
         listener.changed();
         rebuildBeforeIndex = Math.min(rebuildBeforeIndex, index);
-        inbox.accept(this::rebuild);
+        inbox.execute(this::rebuild);
     }
 
     /** Reports a divergence between this node and other members to the replicator. */
@@ -150,7 +137,7 @@ public final class StateMachineRebuilder {
     private void scheduleRebuild() {
         if (!rebuildScheduled) {
             rebuildScheduled = true;
-            thread.schedule(backOff, () -> inbox.accept(this::rebuild));
+            inbox.schedule(backOff, this::rebuild);
             backOff = Math.min(2 * backOff, MAX_BACK_OFF_NANOS);
         }
     }

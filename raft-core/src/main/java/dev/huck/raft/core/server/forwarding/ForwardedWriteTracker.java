@@ -6,7 +6,6 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,22 +75,19 @@ public final class ForwardedWriteTracker {
     /** Starts tracking a command that is about to be forwarded. */
     public void track(QueuedClientCommand operation) {
         if (assignOrigin(operation)) {
-            operation.gapsWhenSent = gaps;
             sent.put(number, operation);
         }
     }
 
     /** Whether a command that is forwarded now is a write that this node will recognize in the log by its origin. */
     public boolean canRecognize(QueuedClientCommand operation) {
-        return operation.kind == OperationType.WRITE
-                && !state.configuration().members().isEmpty()
-                && state.allSupportBlocking();
+        return operation.isWrite() && !state.configuration().members().isEmpty() && state.allSupportBlocking();
     }
 
     /** Passes on the tracked writes that were forwarded ahead of reads, in the order in which they were sent. */
     public void forEachOvertakingWrite(Consumer<QueuedClientCommand> action) {
         new TreeMap<>(sent)
-                .values().stream().filter(write -> write.overtakesReads).forEach(action);
+                .values().stream().filter(write -> write.overtakesReads()).forEach(action);
     }
 
     /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */
@@ -99,8 +95,8 @@ public final class ForwardedWriteTracker {
         // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
         // of a blocking command's reply. If a member turns out to be older, that counts as a gap.
         boolean isNeeded =
-                !state.configuration().members().isEmpty() || (operation.forward && operation.holdsBackLater);
-        boolean isMarked = operation.kind == OperationType.WRITE && isNeeded && state.allSupportBlocking();
+                !state.configuration().members().isEmpty() || (operation.isForwarded() && operation.holdsBackLater);
+        boolean isMarked = operation.isWrite() && isNeeded && state.allSupportBlocking();
         if (isMarked) {
             operation.origin = new CommandOrigin(store, ++number);
         }
@@ -113,7 +109,7 @@ public final class ForwardedWriteTracker {
      * before the reply. While a member lacks replicated counts, {@code PUBLISH} also counts this node's subscribers.
      */
     public static boolean isAnsweredLocally(QueuedClientCommand write) {
-        Command command = write.command;
+        Command command = write.command();
         return write.origin != null
                 && command != null
                 && (InternalLogCommands.isPublish(command)
@@ -137,6 +133,10 @@ public final class ForwardedWriteTracker {
         return origin == null || origin.store() != store ? null : sent.get(origin.number());
     }
 
+    public long gaps() {
+        return gaps;
+    }
+
     /** Records a gap: the state machine was replaced, or leaders may log commands without their origins. */
     public void recordGap() {
         gaps++;
@@ -152,11 +152,9 @@ public final class ForwardedWriteTracker {
         }
         connections.forEach((replies, group) -> {
             replies.unresolvedGroups++;
-            QueuedClientCommand first = group.stream()
-                    .filter(each -> each.kind == OperationType.WRITE)
-                    .findFirst()
-                    .orElseThrow();
-            long since = first.isBlockedAtLeader ? environment.nanoTime() : first.startedAt;
+            QueuedClientCommand first =
+                    group.stream().filter(each -> each.isWrite()).findFirst().orElseThrow();
+            long since = first.isBlockedAtLeader() ? environment.nanoTime() : first.startedAt;
             unanswered.add(new UnansweredBatch(replies, group, term, since + timeoutNanos));
         });
     }
@@ -198,12 +196,12 @@ public final class ForwardedWriteTracker {
 
     /** Returns the error for a command that can't be sent again; null if it is safe to send the command again. */
     private @Nullable String error(QueuedClientCommand operation, boolean isTermComplete) {
-        if (operation.isReleased) {
+        if (operation.isReleased()) {
             return null;
         }
         // Any blocked command that completed in the log has been answered already.
-        if (operation.kind == OperationType.WRITE
-                && (!isTermComplete || operation.gapsWhenSent != gaps || operation.isBlockedAtLeader)) {
+        if (operation.isWrite()
+                && (!isTermComplete || !operation.wasForwardedAfter(gaps) || operation.isBlockedAtLeader())) {
             return UNKNOWN;
         }
         return isTermComplete && operation.mayReturn() && !isOvertaken(operation) ? null : NOT_EXECUTED;
@@ -215,7 +213,7 @@ public final class ForwardedWriteTracker {
      */
     private static boolean isOvertaken(QueuedClientCommand operation) {
         for (QueuedClientCommand later = operation.next; later != null; later = later.next) {
-            if (later.forward && later.isDecided()) {
+            if (later.isForwarded() && later.isDecided()) {
                 return true;
             }
         }
@@ -227,7 +225,7 @@ public final class ForwardedWriteTracker {
         for (UnansweredBatch each : unanswered) {
             for (QueuedClientCommand operation : each.operations) {
                 if (!operation.isDecided()) {
-                    outcome.fail(operation, operation.kind == OperationType.WRITE ? UNKNOWN : NOT_EXECUTED);
+                    outcome.fail(operation, operation.isWrite() ? UNKNOWN : NOT_EXECUTED);
                 }
             }
         }

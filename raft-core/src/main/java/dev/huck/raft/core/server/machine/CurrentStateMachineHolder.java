@@ -9,4 +9,7 @@ public interface CurrentStateMachineHolder {
 
     /** Returns a number that changes whenever the instance is replaced. */
     int epoch();
+
+    /** Whether all members support pub/sub messages, ticks, blocking commands and ACL users. */
+    boolean allSupportBlocking();
 }

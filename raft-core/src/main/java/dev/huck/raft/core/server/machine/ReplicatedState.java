@@ -161,6 +161,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * Whether all members support the features added after the first release: blocking commands, ticks, pub/sub
      * messages and ACL users. Thread-safe.
      */
+    @Override
     public boolean allSupportBlocking() {
         return allSupportBlocking;
     }

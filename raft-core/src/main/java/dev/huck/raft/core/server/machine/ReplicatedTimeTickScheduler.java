@@ -3,12 +3,11 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,14 +27,12 @@ public final class ReplicatedTimeTickScheduler {
     private static final int MAX_BACK_OFF_DOUBLINGS = 5;
 
     private final NodeEnvironment environment;
-    private final EventThread thread;
-    private final Consumer<Runnable> inbox;
+    private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final WriteExecutor executor;
     private final Replicator replicator;
     private final boolean isForwarding;
-    private final Supplier<InternalClient> clients;
-    private final Supplier<InternalClient> forwardingClients;
+    private final InternalClients clients;
     private @Nullable InternalClient client;
     private @Nullable InternalClient forwardingClient;
     /** The reads that wait for the tick in flight, and the reads that arrived after that tick was sent. */
@@ -62,30 +59,17 @@ public final class ReplicatedTimeTickScheduler {
     /** The monotonic time at which the last tick that no read waits for was sent; null before the first. */
     private @Nullable Long backgroundTickAt;
 
-    /**
-     * Creates a scheduler with no tick scheduled.
-     *
-     * @param thread the state machine thread
-     * @param inbox runs a task in a batch of the state machine thread
-     * @param executor counts the dropped ticks
-     * @param isForwarding whether this node accepts writes while it is a follower
-     * @param clients opens a client for internal commands
-     * @param forwardingClients opens such a client that reaches the leader even if this node redirects its clients
-     */
+    /** @param isForwarding whether this node accepts writes while it is a follower */
     public ReplicatedTimeTickScheduler(
             NodeEnvironment environment,
-            EventThread thread,
-            Consumer<Runnable> inbox,
+            BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
             boolean isForwarding,
-            Supplier<InternalClient> clients,
-            Supplier<InternalClient> forwardingClients) {
-        this.forwardingClients = forwardingClients;
+            InternalClients clients) {
         this.isForwarding = isForwarding;
         this.environment = environment;
-        this.thread = thread;
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
@@ -180,12 +164,10 @@ public final class ReplicatedTimeTickScheduler {
             timer.cancel();
         }
         timerAt = at;
-        timer = thread.schedule(
-                nanos,
-                () -> inbox.accept(() -> {
-                    timer = null;
-                    scheduleNextTick();
-                }));
+        timer = inbox.schedule(nanos, () -> {
+            timer = null;
+            scheduleNextTick();
+        });
     }
 
     /** Writes a tick, and runs a task once the tick is applied or has failed. */
@@ -243,7 +225,7 @@ public final class ReplicatedTimeTickScheduler {
         InternalClient sender = isForwarding || replicator.isLeader() ? client() : forwardingClient();
         sender.write(InternalLogCommands.TICK)
                 .whenComplete(
-                        (answer, none) -> inbox.accept(() -> onTickCompleted(answer, sender.lastIndex(), sentAt)));
+                        (answer, none) -> inbox.execute(() -> onTickCompleted(answer, sender.lastIndex(), sentAt)));
     }
 
     private void onTickCompleted(Answer answer, long index, long sentAt) {
@@ -268,7 +250,7 @@ public final class ReplicatedTimeTickScheduler {
     public void propose(Command command) {
         client().write(command).whenComplete((answer, none) -> {
             if (answer.result().isError() && replicator.isLeader()) {
-                thread.schedule(RETRY_NANOS, () -> inbox.accept(() -> propose(command)));
+                inbox.schedule(RETRY_NANOS, () -> propose(command));
             }
         });
     }
@@ -276,7 +258,7 @@ public final class ReplicatedTimeTickScheduler {
     private InternalClient client() {
         InternalClient open = client;
         if (open == null || open.isClosed()) {
-            open = clients.get();
+            open = clients.openInternal();
             client = open;
         }
         return open;
@@ -285,7 +267,7 @@ public final class ReplicatedTimeTickScheduler {
     private InternalClient forwardingClient() {
         InternalClient open = forwardingClient;
         if (open == null || open.isClosed()) {
-            open = forwardingClients.get();
+            open = clients.openForwarding();
             forwardingClient = open;
         }
         return open;

@@ -8,6 +8,7 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -112,11 +113,11 @@ public final class KeyTracker implements KeyListener {
 
     /** Attributes the following reads and changes to an operation's client, until {@link #endCommand}. */
     public void beginCommand(QueuedClientCommand operation) {
-        if (operation.isFromTrackingClient) {
+        if (operation.tracking != Tracking.OFF) {
             TrackingClient client = clients.get(operation.replies);
             caller = client;
             tracksReads = client != null
-                    && operation.isCacheable
+                    && operation.tracking == Tracking.CACHEABLE
                     && client.options.prefixes().isEmpty();
         }
     }
@@ -125,7 +126,7 @@ public final class KeyTracker implements KeyListener {
     public void endCommand(QueuedClientCommand operation) {
         if (caller != null) {
             // A blocking command is never cached, and might never be answered.
-            if (operation.recorded != null && operation.isCacheable && !operation.holdsBackLater) {
+            if (operation.recorded != null && operation.tracking == Tracking.CACHEABLE && !operation.holdsBackLater) {
                 caller.lastBuffered = operation;
             }
             caller = null;
@@ -166,7 +167,7 @@ public final class KeyTracker implements KeyListener {
      * whole cache is invalidated after the reply.
      */
     public void onUntrackedReply(QueuedClientCommand operation) {
-        TrackingClient client = operation.isCacheable ? clients.get(operation.replies) : null;
+        TrackingClient client = operation.tracking == Tracking.CACHEABLE ? clients.get(operation.replies) : null;
         if (client != null) {
             client.invalidateAfterReply(operation, null);
         }

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.server.pubsub;
 
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StalenessTracker;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,29 +22,23 @@ public final class StaleCacheWatchdog {
     private final StalenessTracker staleness;
     private final Replicator replicator;
     private final LongSupplier clock;
-    private final BiConsumer<Long, Runnable> timer;
+    private final BatchExecutor inbox;
     private boolean isRunning;
     private long startedAt;
 
-    /**
-     * Creates a watchdog that is not running.
-     *
-     * @param clock returns monotonic time in nanoseconds
-     * @param timer runs a task in a batch of the state machine thread, after a delay in nanoseconds
-     */
     public StaleCacheWatchdog(
             KeyTracker tracker,
             ReplicatedState state,
             StalenessTracker staleness,
             Replicator replicator,
             LongSupplier clock,
-            BiConsumer<Long, Runnable> timer) {
+            BatchExecutor inbox) {
         this.tracker = tracker;
         this.state = state;
         this.staleness = staleness;
         this.replicator = replicator;
         this.clock = clock;
-        this.timer = timer;
+        this.inbox = inbox;
     }
 
     /** Starts the checks, which end when no client tracks keys. */
@@ -65,7 +59,7 @@ public final class StaleCacheWatchdog {
                 tracker.allChanged();
             }
             replicator.requestCommitIndex();
-            timer.accept(CHECK_INTERVAL_NANOS, this::check);
+            inbox.schedule(CHECK_INTERVAL_NANOS, this::check);
         }
     }
 }

@@ -2,8 +2,12 @@ package dev.huck.raft.core.server.pubsub;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.SubscriberCountTable;
+import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.SubscriptionKey;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import java.util.ArrayList;
@@ -17,6 +21,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,24 +44,14 @@ public final class SubscriberCountReporter {
 
     private static final int COUNT_OVERHEAD_BYTES = 32;
 
-    /** The services of the node that the reporter needs. */
-    public interface Host {
-        /** Writes an internal command to the log, from a follower too. The stage may complete on any thread. */
-        CompletionStage<Result> write(Command command);
-
-        /** Runs a task in a batch of the state machine thread, after a delay. Thread-safe. */
-        void schedule(long nanos, Runnable task);
-
-        /** Whether this node is the leader and has not heard from the member for an election timeout. */
-        boolean isUnresponsive(long member);
-    }
-
     private record Update(long revision, Set<SubscriptionKey> keys) {}
 
     private final long self;
     private final ReplicatedState state;
     private final SubscriptionRegistry registry;
-    private final Host host;
+    private final BatchExecutor inbox;
+    private final InternalClients clients;
+    private final ClusterAdmin cluster;
 
     /** The counts that the current round still has to report, and the clients that wait for the round. */
     private final Set<SubscriptionKey> round = new LinkedHashSet<>();
@@ -87,12 +83,20 @@ public final class SubscriberCountReporter {
      * @param wallNanos the wall clock, from which revisions count up so that they differ from those of earlier runs
      */
     public SubscriberCountReporter(
-            long self, long wallNanos, ReplicatedState state, SubscriptionRegistry registry, Host host) {
+            long self,
+            long wallNanos,
+            ReplicatedState state,
+            SubscriptionRegistry registry,
+            BatchExecutor inbox,
+            InternalClients clients,
+            ClusterAdmin cluster) {
         this.self = self;
         this.lastRevision = wallNanos;
         this.state = state;
         this.registry = registry;
-        this.host = host;
+        this.inbox = inbox;
+        this.clients = clients;
+        this.cluster = cluster;
         registry.onCountChanged(this::onCountChanged);
     }
 
@@ -120,7 +124,7 @@ public final class SubscriberCountReporter {
             reported.complete(null);
         } else {
             nextRoundWaiters.add(reported);
-            host.schedule(0, () -> {}); // The end of that batch starts the round.
+            inbox.execute(() -> {}); // The end of that batch starts the round.
         }
         return reported;
     }
@@ -173,7 +177,7 @@ public final class SubscriberCountReporter {
     private void scheduleTimeout() {
         isTimeoutScheduled = true;
         long restartsBefore = timeoutRestarts;
-        host.schedule(TIMEOUT_NANOS, () -> {
+        inbox.schedule(TIMEOUT_NANOS, () -> {
             if (timeoutRestarts == restartsBefore) {
                 isOverdue = true;
                 overdueAtIndex = state.index();
@@ -243,9 +247,10 @@ public final class SubscriberCountReporter {
         long revision = nextRevision();
         long delayAfterError = retryNanos;
         inFlight = new Update(revision, counts.keySet());
-        var unused = host.write(SubscriberCountTable.update(self, seenRevision, revision, counts))
+        var unused = clients.openForwarding()
+                .writeAndClose(SubscriberCountTable.update(self, seenRevision, revision, counts))
                 .thenAccept(result ->
-                        host.schedule(result.isError() ? delayAfterError : TIMEOUT_NANOS, () -> retry(revision)));
+                        inbox.schedule(result.isError() ? delayAfterError : TIMEOUT_NANOS, () -> retry(revision)));
     }
 
     /** Gives up an update whose outcome the table has not shown. The end of the batch sends another update. */
@@ -259,7 +264,7 @@ public final class SubscriberCountReporter {
     private void scheduleExpiry() {
         if (!isExpiryScheduled && !state.subscriberCounts().isEmpty()) {
             isExpiryScheduled = true;
-            host.schedule(EXPIRY_INTERVAL_NANOS, this::clearUnresponsiveMembers);
+            inbox.schedule(EXPIRY_INTERVAL_NANOS, this::clearUnresponsiveMembers);
         }
     }
 
@@ -267,17 +272,34 @@ public final class SubscriberCountReporter {
         SubscriberCountTable table = state.subscriberCounts();
         List<CompletableFuture<Result>> writes = new ArrayList<>();
         for (long member : table.membersWithSubscribers()) {
-            if (member != self && host.isUnresponsive(member)) {
+            if (member != self && cluster.isUnresponsive(member)) {
                 // The revision is negative, so that the member can't mistake it for one of its own.
                 Command clear =
                         SubscriberCountTable.clear(member, table.of(member).revision(), -nextRevision());
-                writes.add(host.write(clear).toCompletableFuture());
+                writes.add(clients.openForwarding().writeAndClose(clear).toCompletableFuture());
             }
         }
         var unused = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> host.schedule(0, () -> {
+                .thenRun(() -> inbox.execute(() -> {
                     isExpiryScheduled = false;
                     scheduleExpiry();
                 }));
+    }
+
+    /**
+     * Returns the cluster's subscriber counts once they include all confirmed subscriptions, or as they are after a
+     * short timeout. While a member lacks replicated counts, they are this node's counts.
+     */
+    public CompletionStage<Supplier<SubscriberCounts>> latestCounts(
+            LongFunction<CompletionStage<Void>> readBarrierWithin) {
+        Supplier<SubscriberCounts> counts =
+                () -> state.subscriberCounts().isEnabled() ? state.subscriberCounts() : registry;
+        if (!state.subscriberCounts().isEnabled()) {
+            return CompletableFuture.completedFuture(counts);
+        }
+        return readBarrierWithin
+                .apply(TIMEOUT_NANOS)
+                .handle((passed, timeout) -> counts)
+                .thenCombine(whenReported(), (latest, counted) -> latest);
     }
 }

@@ -77,7 +77,7 @@ final class TrackingClient {
     private void sendAndRepeat(@Nullable Set<String> keys) {
         send(keys);
         QueuedClientCommand buffered = lastBuffered;
-        if (buffered != null && buffered.state != QueuedClientCommand.OperationState.GONE) {
+        if (buffered != null && buffered.state() != QueuedClientCommand.OperationState.GONE) {
             invalidateAfterReply(buffered, keys);
         }
     }

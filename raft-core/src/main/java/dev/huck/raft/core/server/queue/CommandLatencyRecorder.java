@@ -69,7 +69,7 @@ public final class CommandLatencyRecorder {
         long nanos = now - busySince;
         busySince = now;
         if (slowLog.isSlow(nanos)) {
-            Command command = operation.command;
+            Command command = operation.command();
             if (command != null
                     && operation.replies.term == 0
                     && !command.name().equals(SessionTag.ENGINE)) {
@@ -83,7 +83,7 @@ public final class CommandLatencyRecorder {
         if (operation == null || operation.replies.term != 0) {
             return; // A forwarded command is counted by the follower that received it.
         }
-        Command command = operation.command;
+        Command command = operation.command();
         CommandCallCounter counter = operation.callCounter;
         if (command == null && counter == null) {
             return;

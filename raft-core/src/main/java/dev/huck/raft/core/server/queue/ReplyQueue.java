@@ -157,7 +157,7 @@ public final class ReplyQueue {
      */
     public @Nullable CommandPosition blockedCommandAnywhere() {
         QueuedClientCommand atLeader = blockedAtLeader;
-        return atLeader == null ? blockedCommand : atLeader.blockedAs;
+        return atLeader == null ? blockedCommand : atLeader.blockedAs();
     }
 
     /** Makes commands wait for a limited time when no leader is known, instead of failing at once. */
@@ -299,7 +299,7 @@ public final class ReplyQueue {
      * thread until it is answered.
      */
     public void holdBack(QueuedClientCommand sent) {
-        if (sent.holdsBackLater && sent.state != QueuedClientCommand.OperationState.GONE) {
+        if (sent.holdsBackLater && sent.state() != QueuedClientCommand.OperationState.GONE) {
             if (holder == null) {
                 undispatchedCount.incrementAndGet();
             }
@@ -378,12 +378,6 @@ public final class ReplyQueue {
                 answeredBytes += head.recorded.cost();
                 recordedBytes -= head.recorded.cost();
             }
-            if (head.kind == QueuedClientCommand.OperationType.READ && !head.isIsolated) {
-                isolatedReads++;
-            }
-            if (head.outcomeUnknown) {
-                unknownWrites--;
-            }
             release(head);
             queue.pop();
         }
@@ -437,8 +431,9 @@ public final class ReplyQueue {
      */
     public void onHeadBlocked() {
         QueuedClientCommand head = queue.head();
-        if (connection instanceof ForwardedConnection remote && head != null && head.blockedAs != null) {
-            remote.notifyBlocked(head.blockedAs.packed());
+        CommandPosition blocked = head == null ? null : head.blockedAs();
+        if (connection instanceof ForwardedConnection remote && blocked != null) {
+            remote.notifyBlocked(blocked.packed());
         } else if (inputEnded) {
             abort();
         }

@@ -12,6 +12,7 @@ import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
@@ -40,13 +41,12 @@ final class ClientRequestProcessorTest {
         requests = new ClientRequestProcessor(
                 new ProcessResources(
                         shell.environment, Options.builder().build(), null, shell.manualThread, null, null, null, null),
-                shell.manualThread,
                 raft,
                 shell.machines,
                 () -> {
                     throw new AssertionError("nobody is refused");
                 },
-                Runnable::run,
+                new BatchExecutor(shell.manualThread, Runnable::run),
                 message -> {});
     }
 

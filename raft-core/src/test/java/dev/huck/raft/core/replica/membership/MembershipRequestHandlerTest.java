@@ -15,6 +15,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
@@ -42,7 +43,11 @@ class MembershipRequestHandlerTest {
     private final Configuration two =
             new Configuration(1, List.of(member(1), member(2)), Configuration.Settings.DEFAULT);
     private final MembershipRequestHandler handler = new MembershipRequestHandler(
-            new ManualEventThread(), peers, member(1), this.proposed::add, turn -> {}, store -> false);
+            peers,
+            member(1),
+            this.proposed::add,
+            new BatchExecutor(new ManualEventThread(), turn -> {}),
+            store -> false);
 
     private void sent(String address, byte[] frame) {
         try {

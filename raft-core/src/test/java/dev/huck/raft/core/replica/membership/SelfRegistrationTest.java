@@ -10,6 +10,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
@@ -54,8 +55,21 @@ class SelfRegistrationTest {
     SelfRegistrationTest() throws IOException {
         shell = new CommandProcessingFixture();
         Member self = member(9, "host:9", VotingStatus.JOINING);
-        registration = new SelfRegistration(
-                shell.environment, shell.manualThread, peers, self, this::view, change -> {}, e -> ended = e);
+        registration =
+                new SelfRegistration(shell.environment, shell.manualThread, peers, self, new SelfRegistration.Host() {
+                    @Override
+                    public RaftStatusView status() {
+                        return view();
+                    }
+
+                    @Override
+                    public void propose(ConfigurationChange change) {}
+
+                    @Override
+                    public void stop(Throwable failure) {
+                        ended = failure;
+                    }
+                });
     }
 
     private final List<String> addresses = new ArrayList<>();

@@ -1,9 +1,10 @@
 package dev.huck.raft.core.server.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -60,7 +61,7 @@ class ExactlyOnceTest {
         assertEquals("+hello", guest.received());
         guest.send(session + "9 9 get");
         assertEquals("", guest.received());
-        assertEquals(QueuedClientCommand.OperationType.READ, shell.loop.submitted.get(0).kind);
+        assertInstanceOf(QueuedRead.class, shell.loop.submitted.get(0));
     }
 
     @Test

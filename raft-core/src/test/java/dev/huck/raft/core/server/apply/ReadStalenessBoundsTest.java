@@ -172,7 +172,7 @@ final class ReadStalenessBoundsTest {
         assertEquals(":1", client.received());
         assertEquals("+OK", client.send("raft read default").received());
         client.send("get");
-        assertEquals(Consistency.HIGH, shell.loop.take().consistency);
+        assertEquals(Consistency.HIGH, shell.loop.take().consistency());
     }
 
     @Test

@@ -87,7 +87,8 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
         TestClient other = unblock(guest, true);
         shell.manualThread.run();
         QueuedClientCommand unblock = shell.loop.take();
-        assertEquals(new CommandPosition(2, 0), InternalLogCommands.targetOf(Objects.requireNonNull(unblock.command)));
+        assertEquals(
+                new CommandPosition(2, 0), InternalLogCommands.targetOf(Objects.requireNonNull(unblock.command())));
         shell.commitForwarded(unblock);
         assertEquals(":1", other.received());
         assertEquals("", guest.received(), "the leader answers");

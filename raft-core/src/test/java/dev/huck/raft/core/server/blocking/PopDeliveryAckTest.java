@@ -152,15 +152,14 @@ class PopDeliveryAckTest extends PopDeliveryTestBase {
     void followerSendsAckIfLeaderRepliedBeforeLocalApply(boolean waits) {
         forwardedPop();
         QueuedClientCommand pop = shell.loop.take();
-        Command command = pop.command;
+        Command command = pop.command();
         relay(pop, reply -> reply.text("registered"));
-        pop.command = command;
         if (waits) {
-            shell.commitForwarded(pop);
+            shell.commitAnswered(pop, command);
             shell.commit("push registered");
         } else {
             shell.commit("push registered");
-            shell.commitForwarded(pop);
+            shell.commitAnswered(pop, command);
         }
         assertQueueHolds("[receipt]");
     }
@@ -171,12 +170,11 @@ class PopDeliveryAckTest extends PopDeliveryTestBase {
         shell.connect().send("pop 0");
         shell.manualThread.run();
         QueuedClientCommand pop = shell.loop.take();
-        Command command = pop.command;
+        Command command = pop.command();
         relay(pop, reply -> reply.text("registered"));
-        pop.command = command;
         shell.configure(3);
         shell.commit("push registered");
-        shell.commitForwarded(pop);
+        shell.commitAnswered(pop, command);
         assertQueueHolds("[receipt]");
     }
 

@@ -98,7 +98,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     void popCommittedAfterItsTimeoutConsumesNoElement() {
         QueuedClientCommand late = timedOut();
         shell.commit("push a");
-        shell.commitForwarded(late);
+        shell.commitAnswered(late, Command.of("pop", "0"));
         assertQueueHolds("[a]");
     }
 
@@ -106,14 +106,14 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void commandThatBlocksAfterItsTimeoutIsCancelled() {
         shell.loop.leadsSince = Long.MAX_VALUE;
-        shell.commitForwarded(timedOut());
+        shell.commitAnswered(timedOut(), Command.of("pop", "0"));
         assertQueueHolds("[]");
         assertTrue(shell.wiring.replicatedClients().blockedCommands().isEmpty());
     }
 
     @Test
     void popServedBetweenTimeoutAndCancellationConsumesNoElement() {
-        shell.commitForwarded(timedOut());
+        shell.commitAnswered(timedOut(), Command.of("pop", "0"));
         shell.commit("push a");
         assertQueueHolds("[a]");
     }
@@ -124,10 +124,8 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
         TestClient guest = shell.connect().send("pop 0");
         shell.manualThread.run();
         QueuedClientCommand pop = shell.loop.take();
-        Command command = pop.command;
         shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         assertTrue(guest.received().startsWith("-UNKNOWN"));
-        pop.command = command;
         return pop;
     }
 
@@ -168,11 +166,10 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
 
     private void assertPutBackAfter(Consumer<ReplyCodec> answer) {
         QueuedClientCommand pop = shell.loop.take();
-        Command command = pop.command;
+        Command command = pop.command();
         relay(pop, answer);
-        pop.command = command;
         shell.commit("push a");
-        shell.commitForwarded(pop);
+        shell.commitAnswered(pop, command);
         assertQueueHolds("[a]");
     }
 
@@ -264,10 +261,9 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
 
     private Command executeWithoutReply() {
         QueuedClientCommand unpop = pendingPushBack();
-        Command command = unpop.command;
+        Command command = unpop.command();
         fail(unpop, ReplicationErrors.UNKNOWN);
-        unpop.command = command;
-        shell.commitForwarded(unpop);
+        shell.commitAnswered(unpop, command);
         return command;
     }
 

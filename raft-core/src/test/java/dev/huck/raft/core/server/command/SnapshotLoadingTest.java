@@ -136,7 +136,7 @@ class SnapshotLoadingTest {
             node.manualThread.run();
             assertEquals(List.of("accepting"), seen);
 
-            node.machines.finishStartup();
+            node.machines.startup().finish();
             node.manualThread.run();
             assertEquals(List.of("accepting", "task", "first", "second"), seen);
         }

@@ -90,7 +90,8 @@ class AuthenticationAndAclTest {
     void userPermissionsAreEnforcedAndLogHoldsOnlyPasswordHashes() {
         owner.send("ACL SETUSER app on >letmein +ping (+echo)");
         shell.manualThread.run();
-        String logged = shell.loop.submitted.get(0).command.toString() + words(shell.loop.submitted.get(0).command);
+        String logged = shell.loop.submitted.get(0).command().toString()
+                + words(shell.loop.submitted.get(0).command());
         assertFalse(logged.contains("letmein"), logged);
         assertTrue(logged.contains("#1c8bfe8f801d79745c4631d09fff36c82aa37fc4cce4fc946683d7b336b63032"), logged);
         assertEquals("+OK", received(owner));

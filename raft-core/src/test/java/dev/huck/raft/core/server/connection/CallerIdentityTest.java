@@ -129,10 +129,10 @@ final class CallerIdentityTest {
         guest.send("inc");
         shell.manualThread.run();
         QueuedClientCommand read = shell.loop.take();
-        assertFalse(read.forward);
+        assertFalse(read.isForwarded());
         assertTrue(shell.loop.submitted.isEmpty(), "the write would come back through the log before the read");
         shell.machines.readReady(List.of(read), 0, 0);
         assertEquals(":0", guest.received());
-        assertTrue(shell.loop.take().forward);
+        assertTrue(shell.loop.take().isForwarded());
     }
 }

@@ -119,7 +119,7 @@ final class CommandOrderTest {
         assertEquals("+OK", client.send("raft read low").received());
         assertEquals(":0", client.send("get").received());
         client.read(Consistency.HIGH, "get");
-        assertEquals(Consistency.HIGH, shell.loop.take().consistency);
+        assertEquals(Consistency.HIGH, shell.loop.take().consistency());
     }
 
     @Test
@@ -240,7 +240,7 @@ final class CommandOrderTest {
         other.send("inc");
         assertEquals(
                 List.of("inc", "get", "inc", "inc"),
-                shell.loop.submitted.stream().map(o -> o.command.name()).toList());
+                shell.loop.submitted.stream().map(o -> o.command().name()).toList());
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.MemoryDisk;
 import dev.huck.raft.core.testing.TestConnection;
@@ -142,7 +143,7 @@ final class ConcurrentConnectionsStressTest {
             if (batch != null) {
                 boolean reject = random.nextInt(20) == 0;
                 for (QueuedClientCommand operation : batch) {
-                    if (operation.kind == QueuedClientCommand.OperationType.READ) {
+                    if (operation instanceof QueuedRead) {
                         reads.add(operation);
                     } else if (reject) {
                         shell.machines.fail(List.of(operation), "BUSY later");

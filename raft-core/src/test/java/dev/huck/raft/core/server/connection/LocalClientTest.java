@@ -142,7 +142,7 @@ final class LocalClientTest {
         assertEquals(
                 List.of("inc", "get", "inc"),
                 shell.loop.submitted.stream()
-                        .map(operation -> operation.command.name())
+                        .map(operation -> operation.command().name())
                         .toList());
         shell.commitAll();
         shell.manualThread.run();

@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -74,7 +75,7 @@ class DivergenceDetectorTest {
             peers.setConfiguration(configuration);
             state.configured(configuration);
             agreement = new DivergenceDetector(
-                    peers, machineThread, machineThread::execute, state, () -> wall, findings::add);
+                    peers, new BatchExecutor(machineThread, machineThread::execute), state, () -> wall, findings::add);
             agreement.start();
         }
 

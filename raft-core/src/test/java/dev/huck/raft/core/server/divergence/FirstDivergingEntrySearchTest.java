@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReply;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.model.message.DigestMessage.DigestRequest;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -66,7 +67,8 @@ class FirstDivergingEntrySearchTest {
                 1,
                 new NodeMetrics());
         members(3, 0);
-        agreement = new DivergenceDetector(peers, machineThread, machineThread::execute, state, () -> 0, findings::add);
+        agreement = new DivergenceDetector(
+                peers, new BatchExecutor(machineThread, machineThread::execute), state, () -> 0, findings::add);
         agreement.start();
     }
 

@@ -99,7 +99,7 @@ final class ForwardedWriteTrackerTest {
         assertTrue(shell.loop.submitted.isEmpty(), "neither the write, nor what comes after it");
         shell.beginTerm();
         assertEquals(write, nextForwarded());
-        assertEquals("add", nextForwarded().command.name());
+        assertEquals("add", nextForwarded().command().name());
         assertEquals("", client.received());
     }
 
@@ -139,9 +139,9 @@ final class ForwardedWriteTrackerTest {
                 .send("inc")
                 .read(Consistency.HIGH, "get")
                 .send("add 5");
-        assertFalse(nextForwarded().forward);
+        assertFalse(nextForwarded().isForwarded());
         QueuedClientCommand first = nextForwarded();
-        assertFalse(nextForwarded().forward);
+        assertFalse(nextForwarded().isForwarded());
         QueuedClientCommand second = nextForwarded();
         shell.commitForwarded(first, second);
         assertEquals(":0 :1 :1 :6", client.received());

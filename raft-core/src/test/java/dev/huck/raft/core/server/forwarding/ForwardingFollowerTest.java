@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.forwarding;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Answer;
@@ -15,6 +16,8 @@ import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
@@ -40,7 +43,7 @@ final class ForwardingFollowerTest {
     private QueuedClientCommand nextForwarded() {
         shell.manualThread.run();
         QueuedClientCommand next = shell.loop.take();
-        assertTrue(next.forward);
+        assertTrue(next.isForwarded());
         return next;
     }
 
@@ -68,7 +71,7 @@ final class ForwardingFollowerTest {
         shell.machines.relayReply(write, 0, new byte[0]);
         shell.manualThread.run();
         client.session.closed();
-        assertEquals(List.of("abandoned " + write.command), shell.loop.calls, "before others can push anything");
+        assertEquals(List.of("abandoned " + write.command()), shell.loop.calls, "before others can push anything");
     }
 
     @Test
@@ -125,18 +128,18 @@ final class ForwardingFollowerTest {
         for (Consistency level : List.of(Consistency.MEDIUM, Consistency.HIGH)) {
             both.connect().read(level, "get");
             both.manualThread.run();
-            assertFalse(both.loop.take().forward, level.toString());
+            assertFalse(both.loop.take().isForwarded(), level.toString());
         }
         both.connect().send("inc");
         both.manualThread.run();
-        assertTrue(both.loop.take().forward, "writes are still forwarded");
+        assertTrue(both.loop.take().isForwarded(), "writes are still forwarded");
     }
 
     @Test
     void highConsistencyReadIsNotForwarded() {
         client.read(ReadOptions.at(Consistency.HIGH), "get");
         shell.manualThread.run();
-        assertFalse(shell.loop.take().forward);
+        assertFalse(shell.loop.take().isForwarded());
     }
 
     @Test
@@ -154,8 +157,8 @@ final class ForwardingFollowerTest {
     void writeIsForwardedRightAfterForwardedRead() {
         client.read(ReadOptions.at(Consistency.MEDIUM), "get");
         client.send("inc");
-        assertEquals(QueuedClientCommand.OperationType.READ, nextForwarded().kind);
-        assertEquals(QueuedClientCommand.OperationType.WRITE, nextForwarded().kind);
+        assertInstanceOf(QueuedRead.class, nextForwarded());
+        assertInstanceOf(QueuedWrite.class, nextForwarded());
     }
 
     @Test
@@ -170,8 +173,8 @@ final class ForwardingFollowerTest {
         // On the leader, a write keeps its link to its connection, so it need not wait for the read.
         for (String name : List.of("inc", "add")) {
             QueuedClientCommand next = shell.loop.take();
-            assertEquals(name, Objects.requireNonNull(next.command).name());
-            assertFalse(next.forward);
+            assertEquals(name, Objects.requireNonNull(next.command()).name());
+            assertFalse(next.isForwarded());
         }
     }
 

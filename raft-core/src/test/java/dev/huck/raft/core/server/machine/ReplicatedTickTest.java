@@ -66,7 +66,7 @@ class ReplicatedTickTest extends QueueMachineTestBase {
         shell.manualThread.run();
         shell.machines.readReady(List.of(shell.loop.take()), shell.machines.appliedIndex(), 0);
         assertEquals("", guest.received());
-        assertEquals(InternalLogCommands.TICK, shell.loop.take().command);
+        assertEquals(InternalLogCommands.TICK, shell.loop.take().command());
     }
 
     @Test
@@ -149,7 +149,7 @@ class ReplicatedTickTest extends QueueMachineTestBase {
 
         pass(HOUR + 101 * MILLI);
         readTime(guest);
-        assertEquals(InternalLogCommands.TICK, shell.loop.take().command);
+        assertEquals(InternalLogCommands.TICK, shell.loop.take().command());
     }
 
     /** Sends a read of the time, and confirms that the state is recent enough for it. */

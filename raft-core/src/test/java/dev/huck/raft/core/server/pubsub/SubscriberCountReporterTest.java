@@ -51,7 +51,7 @@ class SubscriberCountReporterTest {
     private String loseUpdate() {
         node.manualThread.run();
         QueuedClientCommand update = node.loop.take();
-        Command command = update.command;
+        Command command = update.command();
         node.machines.fail(List.of(update), "UNKNOWN the leader was lost");
         node.manualThread.run();
         return "raft "
@@ -169,7 +169,7 @@ class SubscriberCountReporterTest {
                 IntStream.range(0, 1500).mapToObj(i -> "n".repeat(1000) + i).collect(Collectors.joining(" "));
         TestClient client = node.connect().send("subscribe " + names + " news");
         node.manualThread.run();
-        assertTrue(node.loop.submitted.iterator().next().command.encodedLength() < 600_000);
+        assertTrue(node.loop.submitted.iterator().next().command().encodedLength() < 600_000);
         for (int updates = 0; updates < 2; updates++) {
             node.manualThread.advanceTime(SECOND * 3 / 4);
             node.commitAll();

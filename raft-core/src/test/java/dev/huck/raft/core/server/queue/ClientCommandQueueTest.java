@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ClientCommandQueueTest {
 
     private static QueuedClientCommand operation() {
-        return QueuedClientCommand.local(null, reply -> {});
+        return new QueuedLocalCommand(null, reply -> {});
     }
 
     @Test
@@ -41,8 +41,8 @@ final class ClientCommandQueueTest {
         QueuedClientCommand operation = operation();
         queue.add(operation, operation);
         queue.pop();
-        assertNull(operation.local);
-        assertEquals(QueuedClientCommand.OperationState.GONE, operation.state);
+        assertNull(((QueuedLocalCommand) operation).answer());
+        assertEquals(QueuedClientCommand.OperationState.GONE, operation.state());
     }
 
     @Test

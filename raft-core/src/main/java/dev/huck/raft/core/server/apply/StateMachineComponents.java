@@ -1,0 +1,153 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.acl.AuthenticationUserTable;
+import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
+import dev.huck.raft.core.server.divergence.DivergenceDetector;
+import dev.huck.raft.core.server.divergence.FailedStepResolver;
+import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
+import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
+import dev.huck.raft.core.server.machine.CommittedCommandRunner;
+import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
+import dev.huck.raft.core.server.machine.ProposedWriteSender;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.ReplicatedStateListener;
+import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.pubsub.KeyTracker;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.pubsub.StaleCacheWatchdog;
+import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
+import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Creates and holds the components that run on the state machine thread, for {@link StateMachineRunner}. */
+final class StateMachineComponents {
+    private static final int MAX_TASKS_PER_BATCH = 4096;
+
+    /** Saving a large state takes long, so snapshots do not share the thread for other files. */
+    final EventThread snapshotThread;
+
+    final EventThread thread;
+    final BatchExecutor inbox;
+    final StateMachineStartup startup;
+    final StateMachineHealth health;
+    final StatePersistence persistence;
+    final AuthenticationUserTable users;
+    final PubSubService pubSub;
+    final PublishedGroupDirectory directory = new PublishedGroupDirectory();
+    final ReplicatedTimeTickScheduler tickScheduler;
+    final DeliveryAckSender deliveryAcks;
+    final UndeliveredPopRestorer elementRestorer;
+    final ConnectionsAwaitingProcessing pending;
+    final ReplicationRequestDispatcher dispatcher;
+    final KeyTracker keyTracker;
+    final StaleCacheWatchdog cacheWatchdog;
+    final ReadBarrier readBarrier;
+    final ReplyScheduler replyScheduler;
+    final SubscriberCountReporter subscriberReporter;
+    final StateMachineRebuilder rebuilder;
+    final FailedStepResolver failedSteps;
+    final WritesAwaitingReplay awaitingReplay;
+    final EntryApplier entries;
+    final DivergenceDetector divergenceDetector;
+    final OutOfMemoryWriteGuard heap;
+
+    StateMachineComponents(
+            ReplicatedState state,
+            StateMachineRunner.Dependencies shared,
+            ConnectedClients clients,
+            Consumer<List<Runnable>> batchHandler,
+            ReplicatedStateListener listener) {
+        NodeEnvironment env = shared.host().environment();
+        Options options = shared.host().options();
+        NodeMetrics metrics = shared.host().metrics();
+        Replicator replicator = shared.replicator();
+        long self = shared.digestChannel().self();
+        long timeout = options.requestTimeout().toNanos();
+        users = shared.users();
+        pubSub = shared.pubSub();
+        snapshotThread = env.newThread("snapshots");
+        thread = env.newThread("machine");
+        BatchingQueue<Runnable> tasks = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, batchHandler);
+        inbox = new BatchExecutor(thread, tasks::post);
+        startup = new StateMachineStartup(env, state, tasks, shared.authenticator());
+        WriteExecutor executor =
+                new WriteExecutor(() -> state.clients().schemas().recorded());
+        persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);
+        tickScheduler =
+                new ReplicatedTimeTickScheduler(env, inbox, state, executor, replicator, options.forward(), clients);
+        state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
+        deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients);
+        elementRestorer = new UndeliveredPopRestorer(thread, clients);
+
+        pending = new ConnectionsAwaitingProcessing(inbox);
+        CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.counters().slowLog, state, env);
+        dispatcher = new ReplicationRequestDispatcher(
+                pending, tickScheduler, metrics, state, replicator, inbox, env, options, self);
+        keyTracker = new KeyTracker(
+                state, this::push, shared.counters()::trackingLimit, env.memoryBudget(options.memoryBudgetBytes()) / 2);
+        ReadExecutor reads =
+                new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, keyTracker, options);
+        cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), replicator, env::nanoTime, inbox);
+        readBarrier = new ReadBarrier(env, thread, reads.staleness(), replicator, timeout);
+        replyScheduler = new ReplyScheduler(
+                state, replicator, inbox, env, pending, dispatcher, reads, times, deliveryAcks, keyTracker);
+
+        SubscriptionRegistry subscriptions = pubSub.subscriptions();
+        subscriberReporter = new SubscriberCountReporter(
+                self, env.wallNanos(), state, subscriptions, inbox, clients, shared.cluster());
+        CommittedCommandRunner commands = new CommittedCommandRunner(
+                state,
+                executor,
+                message -> subscriptions.count(message.channel(), message.isSharded()),
+                new ApplyTimeAclChecker(state, shared.nodeCommands(), shared.authenticator()));
+        WriteResponder writes = new WriteResponder(
+                commands, replyScheduler, reads, dispatcher, times, elementRestorer, deliveryAcks, keyTracker);
+        BlockedCommandWaker wakeups =
+                new BlockedCommandWaker(state, writes, dispatcher.blockedClients()::unblock, subscriptions);
+        rebuilder = new StateMachineRebuilder(inbox, state, executor, replicator, listener);
+        failedSteps = new FailedStepResolver(self, state, executor.policies(), rebuilder, replicator, clients, inbox);
+        awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
+        entries = new EntryApplier(
+                state,
+                commands.newContext(),
+                writes,
+                dispatcher,
+                times,
+                wakeups,
+                rebuilder,
+                failedSteps,
+                executor,
+                awaitingReplay,
+                metrics,
+                listener);
+        health = new StateMachineHealth(env, thread, state, replicator, rebuilder, entries.stuckCommandDetector());
+        divergenceDetector =
+                new DivergenceDetector(shared.digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
+        if (env.replica() != null) {
+            divergenceDetector.slowDownWhenIdle();
+        }
+        // An engine that neither redirects nor forwards writes proposes them on every node.
+        heap = new OutOfMemoryWriteGuard(
+                shared.host().heap(),
+                state,
+                () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));
+    }
+
+    private void push(ReplyQueue replies, Consumer<ReplySink> message) {
+        replyScheduler.push(replies, message);
+    }
+}

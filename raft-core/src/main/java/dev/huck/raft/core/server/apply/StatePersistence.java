@@ -1,0 +1,133 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.entry.OutcomeRecord;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.SnapshotTaker;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Saves and restores the state: its snapshots, and the outcomes and the schema against which a replay is checked. State
+ * machine thread only, unless stated otherwise.
+ */
+public final class StatePersistence {
+    final OutcomeWriter outcomes;
+    final SchemaGuard schemas;
+    private final ReplicatedState state;
+    private final ProcessResources host;
+    private final Replicator replicator;
+    private final SnapshotStore snapshotStore;
+    private final ApplyStepPolicies stepPolicies;
+    private final VersionSnapshotTrigger versionSnapshots;
+    private final SnapshotTaker snapshots;
+
+    StatePersistence(
+            ReplicatedState state,
+            StateMachineRunner.Dependencies shared,
+            WriteExecutor executor,
+            EventThread machineThread,
+            EventThread snapshotThread,
+            ConnectedClients clients) {
+        this.state = state;
+        this.host = shared.host();
+        this.replicator = shared.replicator();
+        this.snapshotStore = shared.snapshots();
+        this.stepPolicies = executor.policies();
+        NodeEnvironment env = host.environment();
+        this.outcomes = new OutcomeWriter(executor.outcomes(), env, machineThread, host.files());
+        this.schemas = new SchemaGuard(shared.digestChannel().self(), state, env, machineThread, host.files(), clients);
+        this.versionSnapshots = new VersionSnapshotTrigger(replicator);
+        this.snapshots = new SnapshotTaker(
+                state, snapshotStore, snapshotThread, replicator, env::nanoTime, this::onSnapshotSaved);
+    }
+
+    /** Restores the newest intact snapshot. Called before the node starts, by the thread that opens it. */
+    void restore() {
+        try {
+            schemas.checkSavedSchema();
+            outcomes.load();
+            state.restoreNewest();
+            schemas.checkRecordedSchema();
+            onStateReplaced();
+        } catch (IncompatibleProgramException e) {
+            throw e.toFailure(host.environment().replica());
+        } catch (HuckException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw new HuckException.StartFailed(
+                    "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
+        }
+    }
+
+    /** Returns the writer of snapshots, for its status. Thread-safe. */
+    public SnapshotTaker snapshots() {
+        return snapshots;
+    }
+
+    void onStateReplaced() {
+        versionSnapshots.onStateReplaced(state.configuration());
+    }
+
+    /** Requests a snapshot if the last entry has raised the state machine's version. */
+    void checkVersion() {
+        versionSnapshots.onApplied(state.configuration());
+    }
+
+    void commitIfDue(LogEntry entry) {
+        if (state.disk() != null && entry.index() == state.index() && maySave()) {
+            snapshots.commitIfDue(entry, host.options().snapshotEveryBytes() / 2);
+        }
+    }
+
+    void takeSnapshot() {
+        save(snapshots::capture);
+    }
+
+    void persist() {
+        save(snapshots::persist);
+    }
+
+    /** Whether the state machine is being restored from a snapshot. Thread-safe. */
+    public boolean isLoadingSnapshot() {
+        return snapshotStore.loading() != null;
+    }
+
+    /** Whether the log is replayed, and this node need not announce its schema. Thread-safe. */
+    public boolean isSchemaAnnounced() {
+        return schemas.isAnnounced();
+    }
+
+    /** Sets the listener that gets the outcomes of applied entries, on the state machine thread. It must not block. */
+    public void onOutcomes(Consumer<List<OutcomeRecord>> listener) {
+        outcomes.onRecorded(listener);
+    }
+
+    private boolean maySave() {
+        return state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index());
+    }
+
+    private void save(Runnable saver) {
+        if (maySave()) {
+            stepPolicies.forgetThrough(state.index());
+            saver.run();
+        } else {
+            replicator.snapshotAbandoned("the machine is being rebuilt");
+        }
+    }
+
+    private void onSnapshotSaved(long index) {
+        outcomes.onSnapshotSaved();
+        versionSnapshots.onSnapshotSaved(index);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.huck.raft.core.server.queue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Responder;
+import org.jspecify.annotations.Nullable;
+
+/** An operation that needs a committed log entry. */
+public final class QueuedWrite extends QueuedClientCommand {
+    private @Nullable Responder<Object> responder;
+    private boolean isOutcomeUnknown;
+
+    public QueuedWrite(ReplyQueue replies, Command command, @Nullable Responder<Object> responder) {
+        super(replies, command, OperationState.WAITING);
+        this.responder = responder;
+    }
+
+    /** Returns the function from the routing pass that writes the reply. */
+    public @Nullable Responder<Object> responder() {
+        return responder;
+    }
+
+    /** Whether this is a failed write that may still take effect. */
+    public boolean isOutcomeUnknown() {
+        return isOutcomeUnknown;
+    }
+
+    public void markOutcomeUnknown() {
+        isOutcomeUnknown = true;
+        replies.unknownWrites++;
+    }
+
+    @Override
+    void markAnswered() {
+        super.markAnswered();
+        responder = null;
+        if (isOutcomeUnknown) {
+            replies.unknownWrites--;
+        }
+    }
+}
