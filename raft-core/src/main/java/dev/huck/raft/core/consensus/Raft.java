@@ -118,7 +118,6 @@ public final class Raft {
      * Processes one event. The time must not be earlier than in the previous call.
      *
      * @param at monotonic nanoseconds
-     * @param event the event to process
      */
     public void step(long at, RaftEvent event) {
         boolean wasPaused = role instanceof Leader leading && at - now > leading.maxIterationGapNanos();

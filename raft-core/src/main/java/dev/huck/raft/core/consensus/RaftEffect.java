@@ -61,11 +61,7 @@ public sealed interface RaftEffect {
         void on(DataLossAccepted givenUp);
     }
 
-    /**
-     * Calls the handler's method for this record type.
-     *
-     * @param handler the handler to call
-     */
+    /** Calls the handler's method for this record type. */
     void handle(Handler handler);
 
     /**
@@ -95,11 +91,7 @@ public sealed interface RaftEffect {
         }
     }
 
-    /**
-     * Sends a message now.
-     *
-     * @param message the message
-     */
+    /** Sends a message now. */
     record Send(RaftMessage message) implements RaftEffect {
         @Override
         public void handle(Handler handler) {
@@ -107,12 +99,7 @@ public sealed interface RaftEffect {
         }
     }
 
-    /**
-     * Sends a message once the given write counts as durable; the message is dropped if the node stops before then.
-     *
-     * @param sequence the sequence number of the write
-     * @param message the message
-     */
+    /** Sends a message once the given write counts as durable; the message is dropped if the node stops before then. */
     record SendAfterPersist(long sequence, RaftMessage message) implements RaftEffect {
         @Override
         public void handle(Handler handler) {
@@ -188,7 +175,6 @@ public sealed interface RaftEffect {
      * A batch of commands or reads was rejected.
      *
      * @param batch the batch number given in {@link RaftEvent.Propose} or {@link RaftEvent.Read}
-     * @param reason why the batch was rejected
      */
     record Rejected(long batch, RejectionReason reason) implements RaftEffect {
         @Override
@@ -213,8 +199,6 @@ public sealed interface RaftEffect {
     /**
      * Reports that this node's role, its term or the known leader has changed.
      *
-     * @param role the role
-     * @param term the term
      * @param leader store id of the leader; 0 if unknown
      */
     record RoleChanged(Role role, long term, long leader) implements RaftEffect {
@@ -226,8 +210,6 @@ public sealed interface RaftEffect {
 
     /**
      * Reports a new current configuration. A configuration takes effect when it is appended, not when it is committed.
-     *
-     * @param configuration the configuration
      */
     record ConfigurationChanged(Configuration configuration) implements RaftEffect {
         @Override
@@ -290,7 +272,6 @@ public sealed interface RaftEffect {
      * @param position the last entry that the snapshot covers
      * @param total the file's length in bytes
      * @param offset where the chunk belongs
-     * @param bytes the chunk
      */
     record StoreSnapshotChunk(LogPosition position, long total, long offset, byte[] bytes) implements RaftEffect {
         @Override

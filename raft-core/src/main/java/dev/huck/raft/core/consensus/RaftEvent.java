@@ -62,11 +62,7 @@ public sealed interface RaftEvent {
         void on(TransferLeadership transfer);
     }
 
-    /**
-     * Calls the handler's method for this record type.
-     *
-     * @param handler the handler to call
-     */
+    /** Calls the handler's method for this record type. */
     void handle(Handler handler);
 
     /** Lets the consensus core check its timeouts after time has passed. */
@@ -287,7 +283,6 @@ public sealed interface RaftEvent {
      *     deleted
      * @param total the file's length in bytes; 0 if there is no readable snapshot
      * @param offset where the chunk belongs
-     * @param bytes the chunk
      */
     record SnapshotChunkRead(long peer, long stream, LogPosition position, long total, long offset, byte[] bytes)
             implements RaftEvent {
@@ -318,7 +313,6 @@ public sealed interface RaftEvent {
      * A request to change the membership.
      *
      * @param request a number chosen by the caller, repeated in {@link RaftEffect.MembershipChangeEnded}
-     * @param change what to change
      */
     record ChangeMembers(long request, ConfigurationChange change) implements RaftEvent {
         @Override

@@ -42,13 +42,10 @@ public final class RaftStateLoader {
     /**
      * Begins loading with the hard state and the newest snapshot.
      *
-     * @param storeId this node's store
      * @param hardState term and vote; (0, 0) for a new node
      * @param snapshot what the newest snapshot covers; {@link LogPosition#START} for none
      * @param configuration the newest snapshot's configuration; {@link Configuration#EMPTY} for none
      * @param stamp the newest snapshot's timestamp
-     * @param base the log's base
-     * @param limits the core's size limits
      */
     public RaftStateLoader(
             long storeId,
@@ -69,8 +66,6 @@ public final class RaftStateLoader {
     /**
      * Decides what a starting node does with its log, by comparing the log with the newest snapshot.
      *
-     * @param base the log's base
-     * @param last the log's last entry
      * @param termAtSnapshot the log's term at the snapshot's index; 0 if it has no entry there
      * @param snapshot what the snapshot covers; {@link LogPosition#START} for none
      * @return what to do
@@ -86,11 +81,7 @@ public final class RaftStateLoader {
         return LogStartupAction.USE;
     }
 
-    /**
-     * Marks this node as recovering, because it may have lost entries that it acknowledged.
-     *
-     * @param cause the cause of the possible loss
-     */
+    /** Marks this node as recovering, because it may have lost entries that it acknowledged. */
     public void markRecovering(DataLossCause cause) {
         loss = cause;
     }
@@ -132,7 +123,6 @@ public final class RaftStateLoader {
     /**
      * Creates the consensus core from the loaded state.
      *
-     * @param limits the core's size limits
      * @param random the source of random election timeouts
      * @param now monotonic nanoseconds
      * @return the core

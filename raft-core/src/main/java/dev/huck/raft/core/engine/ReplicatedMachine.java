@@ -93,7 +93,6 @@ public interface ReplicatedMachine {
     /**
      * Passes the leader's reply to a forwarded command on to the client.
      *
-     * @param request the forwarded request
      * @param index the log index that the reply reflects
      * @param reply the reply, as encoded by the leader
      */

@@ -74,7 +74,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * Creates a service that serves no clients until {@link #open} is called.
      *
      * @param host the resources that the whole process shares
-     * @param machines creates new state machine instances
      * @param snapshots the stored snapshots of the state machine
      * @param shutdown starts stopping the node, without waiting for the end
      * @param group connects the server to the node's other groups

@@ -15,9 +15,6 @@ public final class CommitSafetyCheck {
         /**
          * Whether a node has stored an entry durably.
          *
-         * @param storeId the node's store id
-         * @param index the entry's index
-         * @param term the entry's term
          * @return true if the entry would survive a power failure now, in the log or in a snapshot
          */
         boolean isDurable(long storeId, long index, long term);
@@ -36,7 +33,6 @@ public final class CommitSafetyCheck {
     /**
      * Checks a node whose commit index may have advanced.
      *
-     * @param core the node's consensus core
      * @param from the node's commit index at the previous check
      * @param before the configuration at the previous check: one step may commit under that configuration and then
      *     change it

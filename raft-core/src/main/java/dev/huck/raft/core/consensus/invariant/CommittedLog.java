@@ -39,7 +39,6 @@ public final class CommittedLog {
     /**
      * Returns the last entry that was committed in an earlier term.
      *
-     * @param term the term
      * @return the index of the last entry that was committed before any node in this term or a later one did so
      */
     public long lastCommittedBefore(long term) {
@@ -84,11 +83,7 @@ public final class CommittedLog {
         runs++;
     }
 
-    /**
-     * Restarts after a snapshot, which only covers committed entries.
-     *
-     * @param snapshot the snapshot's position
-     */
+    /** Restarts after a snapshot, which only covers committed entries. */
     void restart(LogPosition snapshot) {
         runs = 0;
         base = snapshot.index();

@@ -15,11 +15,7 @@ public final class CommittedTruncationCheck {
         this.committed = committed;
     }
 
-    /**
-     * Reports a violation if an entry that a node discards is committed.
-     *
-     * @param entry the entry
-     */
+    /** Reports a violation if an entry that a node discards is committed. */
     public void dropped(LogEntry entry) {
         if (entry.index() <= committed.last() && committed.term(entry.index()) == entry.term()) {
             report.violated(
@@ -31,7 +27,6 @@ public final class CommittedTruncationCheck {
     /**
      * Reports a violation if a node truncates its log at or before a committed entry.
      *
-     * @param core the node's consensus core
      * @param from index of the first truncated entry
      */
     public void truncated(ConsensusView core, long from) {

@@ -25,7 +25,6 @@ public final class ConsensusMemoryLimitsCheck {
     /**
      * Checks a node's memory use between two event-loop iterations.
      *
-     * @param core the node's consensus core
      * @param held the core's memory use
      */
     public void observe(ConsensusView core, ConsensusMemoryUsage held) {
@@ -66,7 +65,6 @@ public final class ConsensusMemoryLimitsCheck {
     /**
      * Compares a core's counters with its actual memory use.
      *
-     * @param core the core
      * @param held the memory use according to the core's counters
      * @param recomputed the memory use, recomputed from the core's data structures
      */

@@ -17,7 +17,6 @@ public final class ElectionSafety {
      * Records the node as its term's leader if it leads, and reports a violation if the term already has another
      * leader.
      *
-     * @param core the node's consensus core
      * @return whether the node is a leader that was not recorded before
      */
     public boolean observe(ConsensusView core) {

@@ -4,11 +4,6 @@ package dev.huck.raft.core.consensus.invariant;
 @FunctionalInterface
 public interface InvariantViolationReporter {
 
-    /**
-     * Reports a violated invariant.
-     *
-     * @param invariant the invariant's name
-     * @param message a description of the violation
-     */
+    /** Reports a violated invariant. */
     void violated(String invariant, String message);
 }

@@ -9,11 +9,6 @@ public final class LeaderAppendOnly {
     private long leaderTerm;
     private LogPosition last = LogPosition.START;
 
-    /**
-     * Creates the check for one run of a node.
-     *
-     * @param report receives the violations
-     */
     public LeaderAppendOnly(InvariantViolationReporter report) {
         this.report = report;
     }
@@ -21,8 +16,6 @@ public final class LeaderAppendOnly {
     /**
      * Reports a violation if the node is a leader whose log has lost or changed its last entry since the previous
      * check.
-     *
-     * @param core the node's consensus core
      */
     public void observe(ConsensusView core) {
         if (core.role() != Role.LEADER) {

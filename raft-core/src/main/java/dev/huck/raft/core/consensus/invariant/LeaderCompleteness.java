@@ -10,11 +10,7 @@ public final class LeaderCompleteness {
         this.committed = committed;
     }
 
-    /**
-     * Checks a node that has become leader.
-     *
-     * @param core the node's consensus core
-     */
+    /** Checks a node that has become leader. */
     public void elected(ConsensusView core) {
         long index = committed.lastCommittedBefore(core.term());
         if (index <= core.base().index()) {

@@ -18,7 +18,6 @@ public final class MembershipChangeCheck {
     /**
      * Checks the rules for membership changes on a node after one step of its consensus core.
      *
-     * @param core the node's consensus core
      * @param before its configuration before the step
      */
     public void observe(ConsensusView core, Configuration before) {

@@ -14,7 +14,6 @@ public final class QuorumCounter {
     /**
      * Whether a set contains a majority of the voters; in a joint configuration, of both the old and the new ones.
      *
-     * @param configuration the configuration
      * @param in whether a store is in the set
      * @return true if the set is a quorum
      */

@@ -33,11 +33,6 @@ public final class SingleNodeInvariantChecker {
         this(THROW);
     }
 
-    /**
-     * Creates the checks for one run of a node.
-     *
-     * @param report receives the violations
-     */
     public SingleNodeInvariantChecker(InvariantViolationReporter report) {
         this.progress = new TermAndIndexMonotonicityCheck(report);
         this.appendOnly = new LeaderAppendOnly(report);
@@ -52,18 +47,13 @@ public final class SingleNodeInvariantChecker {
     /**
      * Checks entries that are about to be dropped from the end of the log. Call before {@link #checkAfterSteps}.
      *
-     * @param core the node's consensus core
      * @param from the first dropped entry
      */
     public void truncated(ConsensusView core, long from) {
         kept.truncated(core, from);
     }
 
-    /**
-     * Checks all invariants of the consensus core after it has processed a batch of events.
-     *
-     * @param core the node's consensus core
-     */
+    /** Checks all invariants of the consensus core after it has processed a batch of events. */
     public void checkAfterSteps(ConsensusView core) {
         progress.observe(core);
         appendOnly.observe(core);

@@ -10,11 +10,6 @@ public final class TermAndIndexMonotonicityCheck {
     private long commit;
     private long base;
 
-    /**
-     * Creates the check for one run of a node.
-     *
-     * @param report receives the violations
-     */
     public TermAndIndexMonotonicityCheck(InvariantViolationReporter report) {
         this.report = report;
     }
@@ -22,8 +17,6 @@ public final class TermAndIndexMonotonicityCheck {
     /**
      * Reports a violation if the node's term, commit index or log base has decreased, or its commit index is beyond its
      * log.
-     *
-     * @param core the node's consensus core
      */
     public void observe(ConsensusView core) {
         term = requireNotDecreased("term", term, core.term(), core);

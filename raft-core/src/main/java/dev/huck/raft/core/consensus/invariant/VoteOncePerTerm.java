@@ -25,8 +25,6 @@ public final class VoteOncePerTerm {
      * Checks a vote that a node sends or gives to itself.
      *
      * @param voter the node's store
-     * @param term the term
-     * @param candidate the candidate
      * @param durableTerm the term that would survive a power failure
      * @param durableVote the vote that would survive a power failure
      */
@@ -50,11 +48,7 @@ public final class VoteOncePerTerm {
         }
     }
 
-    /**
-     * Checks a node between two steps: within a term, a vote does not change.
-     *
-     * @param core the node's consensus core
-     */
+    /** Checks a node between two steps: within a term, a vote does not change. */
     public void observe(ConsensusView core) {
         if (core.vote() == 0) {
             Vote vote = last.get(core.storeId());

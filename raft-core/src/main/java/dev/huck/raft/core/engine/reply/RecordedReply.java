@@ -24,11 +24,7 @@ public final class RecordedReply implements ReplySink {
     private long bytes;
     private boolean tooLong;
 
-    /**
-     * Creates an empty reply.
-     *
-     * @param maxBytes the maximum {@link #cost}
-     */
+    /** @param maxBytes the maximum {@link #cost} */
     public RecordedReply(long maxBytes) {
         this.maxBytes = maxBytes;
     }

@@ -34,7 +34,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * Settings of the whole cluster rather than of one node.
      *
      * @param durability when a write counts as durable on a member
-     * @param heartbeatNanos how often a leader sends heartbeats
      * @param electionMinNanos shortest election timeout
      * @param electionMaxNanos longest election timeout
      * @param driftPermille how far clocks may drift apart, in thousandths: a leader lease is shortened by this fraction
@@ -58,7 +57,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
          * Creates settings with the default limits for client sessions.
          *
          * @param durability when a write counts as durable on a member
-         * @param heartbeatNanos how often a leader sends heartbeats
          * @param electionMinNanos shortest election timeout
          * @param electionMaxNanos longest election timeout
          * @param driftPermille how far clocks may drift apart, in thousandths
@@ -99,7 +97,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Returns the member with the given store id.
      *
-     * @param storeId the node's store id
      * @return the member, or null
      */
     public @Nullable Member member(long storeId) {
@@ -201,7 +198,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Whether the node with this store id is a voter, in the old or in the new quorum.
      *
-     * @param storeId the node's store id
      * @return true for a voter of any kind
      */
     public boolean isVoter(long storeId) {
@@ -212,7 +208,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Whether the node with this store id is the cluster's only voter.
      *
-     * @param storeId the node's store id
      * @return true if no other member is in any quorum
      */
     public boolean isSoleVoter(long storeId) {
@@ -290,7 +285,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Returns a copy of this configuration with another log index.
      *
-     * @param at the entry's index
      * @return the configuration
      */
     public Configuration at(long at) {
@@ -354,7 +348,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Returns this configuration with a member added, replacing any member with the same store id.
      *
-     * @param member the member
      * @return the configuration, without a log index yet
      */
     public Configuration with(Member member) {
@@ -366,7 +359,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Returns this configuration without the given member.
      *
-     * @param storeId the member's store id
      * @return the configuration, without a log index yet
      */
     public Configuration without(long storeId) {

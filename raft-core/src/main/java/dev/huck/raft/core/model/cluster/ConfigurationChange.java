@@ -51,8 +51,6 @@ public record ConfigurationChange(long basis, List<Step> steps) {
     /**
      * Adds a member. It stays a learner if it is {@link Member.VotingStatus#LEARNER}, else it becomes a voter once it has
      * caught up. If its store id is already a member, only its address and versions change.
-     *
-     * @param member the new member
      */
     public record Add(Member member) implements Step {
         @Override
@@ -69,11 +67,7 @@ public record ConfigurationChange(long basis, List<Step> steps) {
         }
     }
 
-    /**
-     * Removes a member. If a planned change was waiting for this member to catch up, that change is abandoned.
-     *
-     * @param storeId the member's store id
-     */
+    /** Removes a member. If a planned change was waiting for this member to catch up, that change is abandoned. */
     public record Remove(long storeId) implements Step {
         @Override
         public @Nullable Member plan(@Nullable Member existing) {
@@ -84,11 +78,7 @@ public record ConfigurationChange(long basis, List<Step> steps) {
         }
     }
 
-    /**
-     * Promotes a learner to a voter, once the learner has caught up.
-     *
-     * @param storeId the member's store id
-     */
+    /** Promotes a learner to a voter, once the learner has caught up. */
     public record Promote(long storeId) implements Step {
         @Override
         public @Nullable Member plan(@Nullable Member existing) {
@@ -103,11 +93,7 @@ public record ConfigurationChange(long basis, List<Step> steps) {
         }
     }
 
-    /**
-     * Demotes a voter to a learner.
-     *
-     * @param storeId the member's store id
-     */
+    /** Demotes a voter to a learner. */
     public record Demote(long storeId) implements Step {
         @Override
         public @Nullable Member plan(@Nullable Member existing) {
@@ -127,9 +113,7 @@ public record ConfigurationChange(long basis, List<Step> steps) {
     /**
      * Updates a member's address and the versions that it supports.
      *
-     * @param storeId the member's store id
      * @param address host:port
-     * @param versions the versions that the member supports
      */
     public record Update(long storeId, String address, SupportedVersions versions) implements Step {
         @Override

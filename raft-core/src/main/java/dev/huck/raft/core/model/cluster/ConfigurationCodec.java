@@ -18,7 +18,6 @@ public final class ConfigurationCodec {
     /**
      * Writes a configuration.
      *
-     * @param configuration the configuration
      * @return the encoded index and content of the configuration
      */
     public static byte[] encode(Configuration configuration) {

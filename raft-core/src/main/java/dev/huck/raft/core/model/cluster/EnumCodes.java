@@ -41,7 +41,6 @@ public final class EnumCodes<T> {
     /**
      * Returns the byte code that represents a constant.
      *
-     * @param value a constant that has a code
      * @return the code
      */
     public byte of(T value) {

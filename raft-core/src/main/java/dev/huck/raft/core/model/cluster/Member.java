@@ -12,7 +12,6 @@ import java.util.OptionalLong;
  * @param nodeId the node's name
  * @param address host:port at which the member is reached
  * @param votingStatus whether and how the member counts in elections and commits
- * @param versions the versions that the member supports
  */
 public record Member(
         long storeId, String nodeId, String address, VotingStatus votingStatus, SupportedVersions versions) {
@@ -139,7 +138,6 @@ public record Member(
     /**
      * Returns a copy of this member with another voting status.
      *
-     * @param votingStatus the new voting status
      * @return the member
      */
     public Member withVotingStatus(VotingStatus votingStatus) {

@@ -17,8 +17,6 @@ public record MembershipChangePlan(Configuration next, @Nullable RejectionReason
     /**
      * Computes the plan for a change, without checking whether the current configuration is committed or joint.
      *
-     * @param current the current configuration
-     * @param change what to change
      * @return the plan
      */
     public static MembershipChangePlan of(Configuration current, ConfigurationChange change) {

@@ -41,7 +41,6 @@ public final class LogEntryCodec {
     /**
      * Returns the type of a log entry.
      *
-     * @param payload an entry's payload
      * @return one of this class's constants
      */
     public static byte type(byte[] payload) {
@@ -51,7 +50,6 @@ public final class LogEntryCodec {
     /**
      * Returns the timestamp that the leader gave a log entry.
      *
-     * @param payload an entry's payload
      * @return nanoseconds since the epoch
      */
     public static long stamp(byte[] payload) {
@@ -61,7 +59,6 @@ public final class LogEntryCodec {
     /**
      * Returns one more than the last timestamp that the entry uses: each of its commands has a nanosecond of its own.
      *
-     * @param payload an entry's payload
      * @return nanoseconds since the epoch
      */
     public static long stampEnd(byte[] payload) {
@@ -74,7 +71,6 @@ public final class LogEntryCodec {
     /**
      * Returns the random seed that the leader gave a log entry.
      *
-     * @param payload an entry's payload
      * @return the seed
      */
     public static long seed(byte[] payload) {
@@ -271,7 +267,6 @@ public final class LogEntryCodec {
     /**
      * Decodes the configuration in an entry.
      *
-     * @param index the entry's index
      * @param payload of type {@link #CONFIGURATION}
      * @return the configuration
      */

@@ -100,7 +100,6 @@ public final class SalvagedTail {
     /**
      * Whether the log contained the given entry before it was damaged.
      *
-     * @param position the entry's position
      * @return true only if that is certain
      */
     public boolean contained(LogPosition position) {
@@ -118,7 +117,6 @@ public final class SalvagedTail {
     /**
      * Whether the log had a different entry at this position before it was damaged.
      *
-     * @param position an entry's position
      * @return true only if that is certain
      */
     public boolean contradicts(LogPosition position) {

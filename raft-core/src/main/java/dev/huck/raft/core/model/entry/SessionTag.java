@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * {@code RAFT SESSION DO session sequence firstUnanswered CMD …}, so that a node that forwards the command forwards the
  * tag with it. In a log entry the tag takes 24 bytes.
  *
- * @param session the session's id
  * @param sequence the command's number in its session, from 1 without gaps
  * @param firstUnanswered the lowest number that the client has no answer to yet: replies before it can be forgotten
  */

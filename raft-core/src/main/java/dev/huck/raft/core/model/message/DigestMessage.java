@@ -15,11 +15,7 @@ public sealed interface DigestMessage extends PeerMessage {
         void on(DigestReply answer);
     }
 
-    /**
-     * Calls the handler's method for this record type.
-     *
-     * @param handler the handler to call
-     */
+    /** Calls the handler's method for this record type. */
     void handle(Handler handler);
 
     @Override

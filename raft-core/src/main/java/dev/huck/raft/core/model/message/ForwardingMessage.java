@@ -23,8 +23,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
     /**
      * A follower's request to open a forwarding link to the leader.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
      * @param term the term in which the receiver leads
      * @param nonce a random number drawn for this link
      */
@@ -38,8 +36,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
     /**
      * The leader's confirmation that the forwarding link is open; the follower's previous link is closed.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
      * @param nonce the same value in request and reply
      * @param link the link's id, drawn by the leader
      */
@@ -58,16 +54,12 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * @param detail for a read, the index that the state machine must have applied first; for a write, the number by
      *     which the follower recognizes the write in the log ({@code CommandOrigin}), or 0
      * @param rank the rank of a blocking write ({@code ClientRequest.rank}), from protocol 3 on; else 0
-     * @param command the command
      */
     record ForwardedCommand(long connection, int consistency, long detail, long rank, Command command) {}
 
     /**
      * A batch of forwarded commands, in the order in which they have to take effect.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param link the link's id
      * @param sequence the sequence number of the first command in the link, from 0
      * @param items at least one
      */
@@ -82,7 +74,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
     /**
      * The leader's reply to one forwarded command.
      *
-     * @param sequence the command's sequence number
      * @param index the log index that the client has seen with this reply; for a blocked command, its position in the
      *     log ({@code CommandPosition.packed})
      * @param reply the encoded reply; empty if the command is blocked and will be answered later
@@ -92,9 +83,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
     /**
      * A batch of replies to forwarded commands; the replies for one connection are in order.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param link the link's id
      * @param answers at least one
      */
     record ReplyBatch(long from, long to, long link, List<ForwardedReply> answers) implements ForwardingMessage {
@@ -107,9 +95,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
     /**
      * The leader's notice that it accepts no more commands on a forwarding link.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param link the link's id
      * @param taken commands from this sequence number on were never executed and never will be; {@link Long#MAX_VALUE}
      *     if the leader does not know the link and so can't tell
      */
@@ -125,9 +110,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * blocked. The leader then resends lost replies, and learns of disconnected clients if a {@link ClientDisconnected} was lost.
      * Only sent to nodes that support blocking commands.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param link the link's id
      * @param next the sequence number of the next command; the message says nothing about commands from there on
      * @param waiting sequence numbers of the unanswered commands that the follower knows to be blocked
      * @param others sequence numbers of all other unanswered commands
@@ -144,9 +126,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * A follower's notice that a client has disconnected while one of its commands is blocked. Only sent to nodes that
      * support blocking commands.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param link the link's id
      * @param connection the client's connection at the follower
      */
     record ClientDisconnected(long from, long to, long link, long connection) implements ForwardingMessage {

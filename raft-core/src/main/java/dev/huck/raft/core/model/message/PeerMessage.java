@@ -54,10 +54,6 @@ public sealed interface PeerMessage
         void on(TransportMessage.TransportReply reply);
     }
 
-    /**
-     * Calls the handler's method for this record type.
-     *
-     * @param handler the handler to call
-     */
+    /** Calls the handler's method for this record type. */
     void handle(Handler handler);
 }

@@ -50,11 +50,7 @@ public sealed interface RaftMessage extends PeerMessage {
         void on(ReadIndexReply reply);
     }
 
-    /**
-     * Calls the handler's method for this record type.
-     *
-     * @param handler the handler to call
-     */
+    /** Calls the handler's method for this record type. */
     void handle(Handler handler);
 
     @Override
@@ -81,8 +77,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Asks whether an election could be won, without disturbing the cluster (dissertation §9.6).
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
      * @param term the term that the sender would campaign in
      * @param last the sender's last entry
      */
@@ -101,8 +95,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link PreVote}. It is a separate message type, so that it is never mistaken for a vote.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
      * @param term the requested term if granted, else the sender's own
      * @param granted whether the sender would vote for the receiver
      * @param committed the last entry that the sender knows to be committed, at most at the index of the candidate's
@@ -123,9 +115,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Asks for a vote (Raft §5.2).
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param last the sender's last entry
      * @param transfer whether the leader itself asked for this election, after giving up its lease
      */
@@ -139,9 +128,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link RequestVote}.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param granted whether the vote is given; if so, it is already durable
      */
     record VoteReply(long from, long to, long term, boolean granted) implements RaftMessage {
@@ -154,9 +140,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * The AppendEntries request: carries log entries, or is a heartbeat if it has none (Raft §5.3).
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param stream the replication stream: unique per leader, term and restart of the peer's pipeline; repeated in the
      *     reply
      * @param round the leader's newest heartbeat round; repeated in the reply, which confirms that the sender was still
@@ -181,9 +164,6 @@ public sealed interface RaftMessage extends PeerMessage {
         /**
          * Creates the message as in version 1 of the protocol, without the applied index.
          *
-         * @param from the sender's store id
-         * @param to the receiver's store id
-         * @param term the leader's term
          * @param stream the replication stream
          * @param round the newest round
          * @param previous the entry before the first
@@ -220,9 +200,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link Append}.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param stream the same value in request and reply
      * @param round the same value in request and reply
      * @param accepted whether {@code previous} matched
@@ -252,9 +229,6 @@ public sealed interface RaftMessage extends PeerMessage {
         /**
          * Creates the reply as in version 1 of the protocol, without the applied index.
          *
-         * @param from the sender's store id
-         * @param to the receiver's store id
-         * @param term the sender's term
          * @param stream the same value in request and reply
          * @param round the same value in request and reply
          * @param accepted whether {@code previous} matched
@@ -287,9 +261,6 @@ public sealed interface RaftMessage extends PeerMessage {
      * The leader's request that a member send a chunk of its newest snapshot to another member. Every snapshot covers
      * only committed entries, so any member's snapshot will do. The receiver of the chunk replies to the leader.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param peer the member that needs the chunk
      * @param stream the replication stream between the leader and that peer
      * @param round the leader's newest round
@@ -318,9 +289,6 @@ public sealed interface RaftMessage extends PeerMessage {
      * Answers {@link ServeChunk} when no chunk is sent: either there is no readable snapshot that is new enough, or a
      * chunk is already being read for that peer.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param peer the same value in request and reply
      * @param stream the same value in request and reply
      * @param reading true if a chunk is already being read for that peer
@@ -337,16 +305,12 @@ public sealed interface RaftMessage extends PeerMessage {
      * A chunk of a snapshot (Raft §7), from the leader or from a member that it asked to
      * {@linkplain ServeChunk send it}.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param leader the leader's store id, to which the receiver replies
      * @param stream the replication stream; repeated in the reply
      * @param round the leader's heartbeat round; repeated in the reply
      * @param position the last entry that the snapshot covers
      * @param total the file's length in bytes
      * @param offset where the chunk belongs
-     * @param bytes the chunk
      */
     record InstallSnapshot(
             long from,
@@ -369,9 +333,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link InstallSnapshot}.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param stream the same value in request and reply
      * @param round the same value in request and reply
      * @param position the same value in request and reply
@@ -401,10 +362,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Tells a voter to start an election at once, because the leader is transferring leadership to it (dissertation
      * §3.10).
-     *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      */
     record TimeoutNow(long from, long to, long term) implements RaftMessage {
         @Override
@@ -417,9 +374,6 @@ public sealed interface RaftMessage extends PeerMessage {
      * The leader's answer to a recovery nonce in an {@link AppendReply} or {@link SnapshotReply}. The receiver has
      * recovered once it has synced all entries that the leader had when the nonce arrived.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param nonce the same value in request and reply
      * @param index the leader's last entry when it received the nonce
      */
@@ -434,9 +388,6 @@ public sealed interface RaftMessage extends PeerMessage {
      * Asks a voter for its state. A recovering voter that has no contact with a leader sends this message to every
      * voter. It changes no node's term.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param nonce a random number drawn for this round of queries
      */
     record RecoveryQuery(long from, long to, long term, long nonce) implements RaftMessage {
@@ -454,9 +405,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link RecoveryQuery}. Does not change anybody's term.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param nonce the same value in request and reply
      * @param run random number drawn when the sender started
      * @param recovering whether the sender may have lost entries that it acknowledged, or can't restore lost entries
@@ -490,9 +438,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Asks another node for entries that the sender has lost, while there is no leader. It changes no node's term.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param previous the entry before the first missing one
      * @param known the first entry after the missing ones whose term the sender knows
      */
@@ -511,9 +456,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Answers {@link FetchEntries}. Does not change anybody's term.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param previous the same value in request and reply
      * @param holds the request's {@code known} position, if the log that the entries come from contains it; else
      *     {@link LogPosition#START}
@@ -537,9 +479,6 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * Asks the leader for a read index (dissertation §6.4), on behalf of all reads that are waiting at the sender.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the sender's term
      * @param token drawn at random for each request, so that a reply to an earlier request, even one from before a
      *     restart, is never mistaken for a reply to this one; reused only to repeat a request for the same reads
      */
@@ -554,9 +493,6 @@ public sealed interface RaftMessage extends PeerMessage {
      * Answers {@link ReadIndexRequest} once a quorum has confirmed the leader in a round that was sent after the
      * request arrived.
      *
-     * @param from the sender's store id
-     * @param to the receiver's store id
-     * @param term the leader's term
      * @param token the same value in request and reply
      * @param index the read index: the reads may be answered once the state machine has applied it
      */

@@ -11,7 +11,6 @@ public sealed interface TransportMessage extends PeerMessage {
      * Asks a member's transport to answer a command.
      *
      * @param call a request number, repeated in the reply
-     * @param command the command
      */
     record TransportRequest(long call, Command command) implements TransportMessage {
         @Override

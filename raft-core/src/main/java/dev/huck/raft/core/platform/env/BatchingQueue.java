@@ -20,13 +20,7 @@ public final class BatchingQueue<T> {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final int maxBatchSize;
 
-    /**
-     * Creates a queue whose items are processed on the given thread.
-     *
-     * @param thread the thread that processes the items
-     * @param maxBatchSize maximum number of items per batch
-     * @param batchHandler called with the items of each batch
-     */
+    /** @param batchHandler called with the items of each batch */
     public BatchingQueue(EventThread thread, int maxBatchSize, Consumer<List<T>> batchHandler) {
         this.thread = thread;
         this.maxBatchSize = maxBatchSize;

@@ -99,7 +99,6 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Opens the log store.
      *
-     * @param durability the durability level
      * @return the store
      * @throws CorruptLogException if it is damaged; nothing is changed
      * @throws IOException when it can't be opened
@@ -148,7 +147,6 @@ public interface NodeEnvironment extends AutoCloseable {
     }
 
     /**
-     * @param nodeId the id of a node
      * @return for a replica, that node's address according to the default group; otherwise, or if it is unknown, null
      */
     default @Nullable String addressOf(String nodeId) {
@@ -173,7 +171,6 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Opens the folder of a replica, and creates it durably if it is missing.
      *
-     * @param folder the folder's name
      * @return an environment of which only the disk, the log, the state folder and the random generator are used
      * @throws IOException if the folder can't be opened
      */
@@ -184,7 +181,6 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Deletes the folder of a replica, which is not open, with all its content.
      *
-     * @param folder the folder's name
      * @throws IOException if the operation failed
      */
     default void deleteReplicaFolder(String folder) throws IOException {
@@ -194,7 +190,6 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Renames the folder of a replica, which is not open, so that no start opens it again.
      *
-     * @param folder the folder's name
      * @return the folder's new path
      * @throws IOException if the operation failed
      */

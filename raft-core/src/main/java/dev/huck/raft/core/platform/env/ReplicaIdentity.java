@@ -3,8 +3,6 @@ package dev.huck.raft.core.platform.env;
 /**
  * Identifies a node's replica of a group other than the default group.
  *
- * @param group the group's name
- * @param groupId the group's id
  * @param kind the kind of the group's state machine
  * @param number the replica's number in the directory of groups
  * @param isFounder whether the replica creates the group if its folder is empty; other replicas wait for an invitation

@@ -44,11 +44,7 @@ public final class ClientCounters {
     private final Supplier<Map<String, Long>> transport;
     private Map<String, Long> transportAtReset = Map.of();
 
-    /**
-     * Creates counters that are all zero.
-     *
-     * @param transport returns the transport's counters, which never decrease
-     */
+    /** @param transport returns the transport's counters, which never decrease */
     public ClientCounters(long nowNanos, Supplier<Map<String, Long>> transport) {
         this.transport = transport;
         this.callRate = new RateSampler(nowNanos);

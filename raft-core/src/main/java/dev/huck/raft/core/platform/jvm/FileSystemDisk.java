@@ -77,7 +77,6 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
     /**
      * Opens and locks a directory, creating it if needed.
      *
-     * @param directory the node's directory
      * @throws StartFailed if it can't be used or is in use; the message says why, and nothing was changed
      */
     public FileSystemDisk(Path directory) {

@@ -18,8 +18,6 @@ public final class LatencyHistogram {
     private final AtomicLongArray cells;
 
     /**
-     * Creates an empty histogram.
-     *
      * @param firstNanos the first bucket's limit
      * @param buckets the number of buckets with an upper limit
      */

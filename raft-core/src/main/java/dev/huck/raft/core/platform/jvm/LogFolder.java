@@ -21,7 +21,6 @@ public final class LogFolder {
     /**
      * Returns the log's folder, for read-only use.
      *
-     * @param directory the node's directory
      * @return the folder, which may not exist
      */
     public static Path in(Path directory) {
@@ -33,7 +32,6 @@ public final class LogFolder {
     /**
      * Returns a file name that is not in use yet in the directory.
      *
-     * @param directory the node's directory
      * @param name the preferred one
      * @return the name, with a number appended if it is taken
      */

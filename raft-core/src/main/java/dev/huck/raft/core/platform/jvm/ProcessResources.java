@@ -12,12 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The resources of a node. A replica of another group has its own instance, with views of the node's resources.
  *
  * @param environment clocks, threads, randomness and the locked directory
- * @param options of the node
  * @param transport the one port, for clients and peers
  * @param files the thread that reads and writes snapshots and other files
  * @param budget memory for commands and replies in progress
- * @param metrics counters
- * @param space monitors the disk space
  * @param heap monitors the heap; null if the heap can't be measured
  */
 public record ProcessResources(

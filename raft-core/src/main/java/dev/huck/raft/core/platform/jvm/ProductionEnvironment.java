@@ -65,7 +65,6 @@ public final class ProductionEnvironment implements NodeEnvironment {
     /**
      * Creates the environment and locks the node's directory.
      *
-     * @param options of the node
      * @param failed called with anything a thread's task throws, on that thread; must stop the node
      * @throws StartFailed if the directory can't be used
      */
@@ -223,7 +222,6 @@ public final class ProductionEnvironment implements NodeEnvironment {
      * durable store.
      *
      * @param all all available providers
-     * @param directory the log's folder
      * @param named the store named by the option, if any
      * @return the provider
      * @throws StartFailed if there is none to choose, or the log on disk is not recognised
@@ -264,7 +262,6 @@ public final class ProductionEnvironment implements NodeEnvironment {
     /**
      * Finds the log store that created the log in a folder.
      *
-     * @param directory the log's folder
      * @return its provider; null if the folder is empty or missing
      * @throws StartFailed if the log is not recognised
      * @throws IOException if the folder can't be read

@@ -30,8 +30,6 @@ public final class GroupedDirectory implements NodeDirectory {
     private final Map<String, NodeDirectory> opened = new TreeMap<>();
 
     /**
-     * Combines the groups.
-     *
      * @param home the default group
      * @param groups opens each other group, by its label
      * @param missing finds the groups that should have data here, but have none

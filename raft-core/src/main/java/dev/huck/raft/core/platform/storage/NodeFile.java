@@ -70,7 +70,6 @@ public final class NodeFile implements AutoCloseable {
     /**
      * Reads the file if it exists, and updates a copy that is damaged or was left outdated by a crash.
      *
-     * @param disk the node's directory
      * @return the file; its record is null in a new or emptied directory
      * @throws CorruptNodeFileException if the file exists and neither copy can be read
      * @throws IOException if reading or repairing failed, or the file is of a newer version of Huck
@@ -97,7 +96,6 @@ public final class NodeFile implements AutoCloseable {
     /**
      * Renames a node file of which neither copy can be read, before the node gets a new identity.
      *
-     * @param disk the node's directory
      * @throws IOException if the operation failed
      */
     public static void setAside(Disk disk) throws IOException {
@@ -139,7 +137,6 @@ public final class NodeFile implements AutoCloseable {
      * Returns an error message if the disk has lost the newest term and vote: a node that continued could vote twice in
      * a term.
      *
-     * @param record of the node file
      * @param logTerm the term of the log's last entry, which is always written after the node file has that term
      * @return null if nothing was lost
      */
@@ -166,7 +163,6 @@ public final class NodeFile implements AutoCloseable {
     /**
      * Reads both copies of the node record and changes neither.
      *
-     * @param disk the node's directory
      * @return null if the file is missing or empty, as before a node's first run
      * @throws IOException if reading failed, or the file is of a newer version of Huck
      */

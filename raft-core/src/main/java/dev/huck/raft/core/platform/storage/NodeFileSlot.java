@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * every format, so that a newer format is not mistaken for damage.
  *
  * @param sequence increases by one with every write
- * @param record the record
  */
 record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
     /** A slot's size and alignment on disk, which is the unit that most devices write atomically. */

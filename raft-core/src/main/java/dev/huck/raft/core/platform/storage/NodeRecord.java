@@ -85,7 +85,6 @@ public record NodeRecord(
     /**
      * Returns a copy with another term and vote.
      *
-     * @param value the hard state
      * @return the record
      */
     public NodeRecord withHardState(HardState value) {
@@ -115,7 +114,6 @@ public record NodeRecord(
     /**
      * Returns a copy with a new incarnation, which no other member has recorded yet.
      *
-     * @param value the incarnation
      * @return the record
      */
     public NodeRecord withIncarnation(DataDirectoryIncarnation value) {
@@ -137,7 +135,6 @@ public record NodeRecord(
     /**
      * Returns a copy that says whether the log has ever held an entry.
      *
-     * @param value the new value
      * @return the record
      */
     public NodeRecord withFounded(boolean value) {
@@ -147,7 +144,6 @@ public record NodeRecord(
     /**
      * Returns a copy that says whether the last shutdown was clean.
      *
-     * @param value the new value
      * @return the record
      */
     public NodeRecord withClean(boolean value) {
@@ -157,7 +153,6 @@ public record NodeRecord(
     /**
      * Returns a copy with the reason why the node is recovering, if it is.
      *
-     * @param value the cause
      * @return the record
      */
     public NodeRecord withLoss(DataLossCause value) {
@@ -187,7 +182,6 @@ public record NodeRecord(
     /**
      * Returns a copy with another durability level of the last run.
      *
-     * @param value the level
      * @return the record
      */
     public NodeRecord withLastDurability(Durability value) {

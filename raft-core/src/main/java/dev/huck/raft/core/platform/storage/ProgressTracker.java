@@ -42,12 +42,8 @@ public final class ProgressTracker {
     }
 
     /**
-     * Creates a tracker whose task is not running.
-     *
      * @param task begins each log line, for example {@code loading a snapshot}
      * @param unit what is counted, in the plural
-     * @param nanoTime the monotonic clock
-     * @param log receives the log lines
      */
     public ProgressTracker(String task, String unit, LongSupplier nanoTime, Consumer<String> log) {
         this.task = task;

@@ -44,7 +44,6 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
     /**
      * Reads the header of a file.
      *
-     * @param file the file
      * @param name its name, for error messages
      * @return the encoded header, for {@link #decode}
      * @throws CorruptSnapshotException if it is damaged

@@ -31,7 +31,6 @@ final class SnapshotInputStream extends InputStream {
     /**
      * Opens a stream over the whole snapshot file, and reads its header.
      *
-     * @param file the file
      * @param name its name, for error messages
      */
     SnapshotInputStream(Disk.File file, String name) throws IOException {
@@ -41,7 +40,6 @@ final class SnapshotInputStream extends InputStream {
     /**
      * Opens a stream over a snapshot of the given length, and reads its header.
      *
-     * @param file the file
      * @param name its name, for error messages
      * @param length where the snapshot has to end
      */

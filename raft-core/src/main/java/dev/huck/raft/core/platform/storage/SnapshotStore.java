@@ -124,7 +124,6 @@ public final class SnapshotStore implements AutoCloseable {
     /**
      * A chunk of a published snapshot.
      *
-     * @param info the snapshot
      * @param offset where the chunk begins
      * @param bytes the chunk; never empty
      */
@@ -165,7 +164,6 @@ public final class SnapshotStore implements AutoCloseable {
      *
      * @param disk the node's directory
      * @param retainCount how many to keep; at least 1
-     * @param nanoTime the monotonic clock
      * @return the snapshots
      * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
      */
@@ -380,7 +378,6 @@ public final class SnapshotStore implements AutoCloseable {
      * Restores a state from a snapshot. Every byte is verified before the state sees it, but only the end proves the
      * file complete, so discard the state if this fails.
      *
-     * @param info the snapshot
      * @param target the empty state to restore into
      * @throws CorruptSnapshotException if the file is damaged, truncated or too long
      * @throws IOException if the state rejected the data, the file is gone, or reading failed
@@ -459,7 +456,6 @@ public final class SnapshotStore implements AutoCloseable {
     /**
      * Reads a part of a snapshot's file. If the part is at offset 0, the whole file is verified first.
      *
-     * @param info the snapshot
      * @param from where the part begins
      * @param length its length; nothing after the end of the file
      * @return the bytes
@@ -506,7 +502,6 @@ public final class SnapshotStore implements AutoCloseable {
      * @param position the last entry that it covers
      * @param total its length in bytes
      * @param offset the chunk's offset; offset 0 of a snapshot other than the one being received starts a new transfer
-     * @param bytes the chunk
      * @return the offset that the sender is to send next, and the snapshot once it is published
      * @throws IOException if it could not be written or synced; what was received is deleted
      */

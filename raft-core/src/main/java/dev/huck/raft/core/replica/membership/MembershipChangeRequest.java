@@ -98,7 +98,6 @@ public final class MembershipChangeRequest {
     /**
      * Converts the request into a change for the consensus core, once all identities are known.
      *
-     * @param configuration the current configuration
      * @return the change, with members named by store id
      * @throws HuckException.Rejected if a member is unknown
      */

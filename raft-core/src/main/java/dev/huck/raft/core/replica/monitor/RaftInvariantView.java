@@ -7,11 +7,7 @@ import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 
-/**
- * Exposes the consensus core's state to the invariant checks.
- *
- * @param raft the consensus core
- */
+/** Exposes the consensus core's state to the invariant checks. */
 public record RaftInvariantView(Raft raft) implements ConsensusView {
     @Override
     public long storeId() {

@@ -26,7 +26,6 @@ public final class PeerCodec {
     /**
      * Encodes an envelope in the oldest protocol version that can express it.
      *
-     * @param envelope what to send
      * @return the frame
      * @throws IllegalArgumentException when the entries of an append do not follow each other
      * @throws ArithmeticException when it is longer than 2 GiB
@@ -46,7 +45,6 @@ public final class PeerCodec {
      * Same as {@link #encode}, but without copying long values: allocating hundreds of megabytes for each peer would delay
      * heartbeats.
      *
-     * @param envelope what to send
      * @return the parts of the frame, in order; a single part spans its whole array
      * @throws IllegalArgumentException when the entries of an append do not follow each other
      * @throws ArithmeticException when it is longer than 2 GiB

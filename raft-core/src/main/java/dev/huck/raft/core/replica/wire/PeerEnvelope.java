@@ -13,7 +13,6 @@ import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
  * @param senderAddress host:port at which the sender can be reached
  * @param incarnation of the sender's directory
  * @param heard the run id of the receiver's incarnation that the sender has on record; 0 for none
- * @param message the message
  */
 public record PeerEnvelope(
         long clusterId,

@@ -13,8 +13,6 @@ final class PeerFrameReader {
     private final ByteBuffer in;
 
     /**
-     * Creates a reader at the beginning of the frame.
-     *
      * @param frame holds the bytes
      * @param length how many bytes of it to read
      */

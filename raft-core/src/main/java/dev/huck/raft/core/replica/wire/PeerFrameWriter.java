@@ -27,11 +27,7 @@ final class PeerFrameWriter {
     /** Start of the current part in {@link #out}. */
     private int begin;
 
-    /**
-     * Creates a writer at the beginning of a frame.
-     *
-     * @param out takes the bytes; null to measure only
-     */
+    /** @param out takes the bytes; null to measure only */
     PeerFrameWriter(@Nullable ByteBuffer out) {
         this.out = out;
     }

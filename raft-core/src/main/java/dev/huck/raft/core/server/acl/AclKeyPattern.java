@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pattern of keys that an ACL user may read, write, or both.
  *
- * @param text the glob pattern as text
  * @param reads whether matching keys may be read
  * @param writes whether matching keys may be written
  * @param glob the compiled pattern

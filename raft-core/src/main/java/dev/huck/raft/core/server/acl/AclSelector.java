@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * An ACL selector: a set of commands, keys and channels that are allowed together. A command may run if one of the
  * user's selectors allows the command and all of its keys and channels. Immutable.
  *
- * @param commands the allowed commands
  * @param allKeys whether any key may be used
  * @param keys the patterns of allowed keys; empty if all keys are allowed
  * @param allChannels whether any channel may be used

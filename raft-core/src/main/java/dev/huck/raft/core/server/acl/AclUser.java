@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param sanitize Redis's flag {@code sanitize-payload} or {@code skip-sanitize-payload}, or empty; it has no effect in
  *     Huck
  * @param passwords SHA-256 hashes in hexadecimal
- * @param root the user's root selector
- * @param selectors the user's additional selectors
  */
 public record AclUser(
         boolean isOn,

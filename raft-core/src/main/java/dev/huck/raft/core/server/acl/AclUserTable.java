@@ -42,7 +42,6 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
     /**
      * Creates or changes a user.
      *
-     * @param name the user's name
      * @param base the initial rules if the user is not in the table yet; empty for a new user
      * @param rules the rules to apply
      * @throws AclRuleException if a rule can't be applied

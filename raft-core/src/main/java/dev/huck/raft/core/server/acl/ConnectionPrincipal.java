@@ -18,7 +18,6 @@ public final class ConnectionPrincipal {
     /**
      * The outcome of a connection's last login.
      *
-     * @param user the user's name
      * @param usedStartupPassword whether the client has all permissions, because it knew the node's startup password
      * @param hasLoggedIn whether the client is authenticated as the user
      */

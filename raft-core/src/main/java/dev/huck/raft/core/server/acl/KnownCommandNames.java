@@ -26,7 +26,6 @@ public final class KnownCommandNames {
     /**
      * Collects the names of a node's commands.
      *
-     * @param specs the commands and subcommands
      * @param acceptsUnknown whether unknown names are accepted too, because the state machine does not declare its commands
      */
     public static KnownCommandNames of(Collection<CommandSpec> specs, boolean acceptsUnknown) {

@@ -40,7 +40,6 @@ public final class ServerWiring implements ConnectedClients {
     /**
      * Creates both sides, with an empty state machine.
      *
-     * @param machines creates new state machine instances
      * @param replicator receives the commands that need the log or the leader
      * @param digestChannel sends state digests to the other members
      * @param commands the commands that the node answers itself

@@ -25,13 +25,9 @@ import java.util.function.Supplier;
  * @param cluster knows the other members
  * @param commands the commands that the node answers itself
  * @param current provides the current state machine instance, which routes all other commands
- * @param authenticator authenticates clients
  * @param pubSub this node's subscribers and {@code MONITOR} clients
- * @param connections the registry of connected clients
- * @param clients opens in-process clients
  * @param preparer the threads that prepare commands
  * @param budget limits the memory of clients' commands and replies
- * @param metrics the node's metrics
  * @param counters the statistics about clients that {@code INFO} reports
  * @param clock returns monotonic time in nanoseconds
  * @param wallClock returns nanoseconds since the epoch

@@ -57,8 +57,6 @@ public final class ForwardedWriteTracker {
     }
 
     /**
-     * Creates a tracker with no forwarded writes.
-     *
      * @param store this node's store id
      * @param timeoutNanos how long a client waits for the outcome of its command, in nanoseconds
      */

@@ -5,7 +5,6 @@ import java.util.Comparator;
 /**
  * One call into the state machine while an entry is applied: a write, the retry of a blocked write, or a tick.
  *
- * @param index the index of the entry
  * @param number how many steps of the entry come before this step
  */
 public record ApplyStep(long index, int number) implements Comparable<ApplyStep> {

@@ -32,8 +32,6 @@ public final class ApplyTimeAclChecker {
     private final Map<String, AclUser> loggedUsers = new HashMap<>();
 
     /**
-     * Creates a checker for the users in the given state.
-     *
      * @param nodeCommands returns the description of a command that the node answers itself; null for other commands
      * @param authenticator records denied commands in the ACL log
      */

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * An internal log command with which the members decide the outcome of a step that has thrown an {@link Error}.
  *
  * @param kind what the sender says about the step
- * @param step the step
  * @param argument for {@link Kind#DROP}, the last index that the sender has read; otherwise the sender's store id
  */
 public record FailedStepCommand(Kind kind, ApplyStep step, long argument) {

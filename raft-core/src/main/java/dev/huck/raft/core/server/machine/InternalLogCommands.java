@@ -44,11 +44,7 @@ public final class InternalLogCommands {
     private final ReplyCodec recorded = new ReplyCodec();
     private final ExactlyOneReplyGuard recording = new ExactlyOneReplyGuard(this::recordInternalError);
 
-    /**
-     * Creates the executor of internal commands.
-     *
-     * @param executor runs the state machine's commands that are wrapped in a session
-     */
+    /** @param executor runs the state machine's commands that are wrapped in a session */
     public InternalLogCommands(WriteExecutor executor) {
         this.executor = executor;
     }
@@ -61,7 +57,6 @@ public final class InternalLogCommands {
     /**
      * Returns the internal command for {@code CLIENT UNBLOCK}, which ends a blocked command and answers its client.
      *
-     * @param blocked the blocked command
      * @param withError true to answer with an error; false to answer as if the command had timed out
      */
     public static Command unblock(CommandPosition blocked, boolean withError) {
@@ -98,7 +93,6 @@ public final class InternalLogCommands {
     /**
      * Returns the internal command that creates or changes an ACL user.
      *
-     * @param name the user's name
      * @param base the initial rules, used if the user does not exist yet
      * @param rules the rules to apply, which contain no clear-text passwords
      */

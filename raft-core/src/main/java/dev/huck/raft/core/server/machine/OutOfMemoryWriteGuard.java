@@ -38,8 +38,6 @@ public final class OutOfMemoryWriteGuard {
     private volatile long applied;
 
     /**
-     * Creates a guard for the given state machine.
-     *
      * @param heap monitors the heap; null if the heap can't be measured
      * @param proposes tells whether this node proposes writes itself instead of leaving that to the leader
      */

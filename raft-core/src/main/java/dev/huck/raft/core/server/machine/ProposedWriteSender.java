@@ -23,8 +23,6 @@ public final class ProposedWriteSender {
     private final Supplier<Client> clients;
 
     /**
-     * Creates a sender for the given state machine.
-     *
      * @param thread the state machine thread
      * @param clients opens a client with all permissions
      */

@@ -18,9 +18,6 @@ import java.util.Map;
  * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups and schemas. In a snapshot, it
  * precedes the application's state.
  *
- * @param sessions the sessions for exactly-once execution
- * @param blockedCommands the blocked commands
- * @param users the ACL users
  * @param subscriberCounts the numbers of pub/sub subscribers
  * @param groups the other groups; empty except in the default group
  * @param schemas the schemas of the members' programs

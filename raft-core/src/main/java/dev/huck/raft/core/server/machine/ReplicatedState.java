@@ -55,7 +55,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /**
      * Creates the state with an empty state machine.
      *
-     * @param machines creates new state machine instances
      * @param snapshots the stored snapshots of the state machine
      * @param leaderClock the leader's wall clock, or this node's estimate of that clock; 0 while this node can't submit
      *     writes
@@ -311,7 +310,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * snapshot. A snapshot beyond the applied index is kept, because another node has sent it and the log may already
      * depend on it.
      *
-     * @param index the index of the entry
      * @param base the index after which this node's log starts
      * @return false if neither an earlier snapshot nor the log allows a rebuild; nothing is discarded then
      * @throws IOException if the disk failed

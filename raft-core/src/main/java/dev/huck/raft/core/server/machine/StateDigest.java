@@ -62,7 +62,6 @@ public final class StateDigest {
     /**
      * Adds the result of the current entry's next command.
      *
-     * @param hash the hash of the result
      * @param other the hash that the result would have if the state machine were written in the other style
      */
     public void result(long hash, long other) {

@@ -44,8 +44,6 @@ public final class KeyTracker implements KeyListener {
     private boolean tracksReads;
 
     /**
-     * Creates a tracker without clients.
-     *
      * @param maxKeys returns the maximum number of tracked keys
      * @param maxBytes the maximum memory of the tracked keys, and also of the unsent invalidations
      */

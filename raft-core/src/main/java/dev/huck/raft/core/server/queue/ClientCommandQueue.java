@@ -14,12 +14,7 @@ public final class ClientCommandQueue {
     /** The first operation that was ever added; null after the first removal. */
     private volatile @Nullable QueuedClientCommand first;
 
-    /**
-     * Appends a linked chain of operations. Connection's thread only.
-     *
-     * @param from the first operation of the chain
-     * @param to the last operation of the chain
-     */
+    /** Appends a linked chain of operations. Connection's thread only. */
     public void add(QueuedClientCommand from, QueuedClientCommand to) {
         QueuedClientCommand last = tail;
         tail = to;

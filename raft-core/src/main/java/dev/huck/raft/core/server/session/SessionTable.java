@@ -79,7 +79,6 @@ public final class SessionTable {
     /**
      * Closes a session and drops its stored replies.
      *
-     * @param id the session's id
      * @param now the command's replicated time
      * @param limits the session limits in force for this command
      * @return whether the session was open

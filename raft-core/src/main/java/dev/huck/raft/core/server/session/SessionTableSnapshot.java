@@ -18,7 +18,6 @@ public record SessionTableSnapshot(List<SavedSession> rows) {
     /**
      * The stored form of one session.
      *
-     * @param id the session's id
      * @param usedAt the replicated time of the session's last command
      * @param last the sequence number of the session's last command
      * @param replies the stored replies, in order, ending with the reply to the last command
