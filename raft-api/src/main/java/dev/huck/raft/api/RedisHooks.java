@@ -1,0 +1,102 @@
+package dev.huck.raft.api;
+
+import dev.huck.raft.api.internal.Redis;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The methods of a {@link Machine} that let it behave as Redis does: transactions, databases, replicated settings, shards
+ * and client-side caching. Most state machines keep all the defaults.
+ */
+public interface RedisHooks {
+
+    /**
+     * Called when the node has refused a command, whether built-in or the state machine's, because the client is not
+     * permitted to run it. A state machine that queues commands for a transaction should mark the transaction as
+     * failed. Called instead of {@link Machine#command}, at the point where the command would have been routed.
+     *
+     * @param caller the client's connection
+     */
+    default void refused(Caller caller) {}
+
+    /**
+     * Lets the state machine intercept a built-in command, which the node or its transport would answer itself. A state
+     * machine that queues commands for a transaction uses this to queue built-in commands too. Called only while an
+     * object is {@linkplain Caller#attach attached} to the connection, and not for commands with the flag
+     * {@code never_queued}, such as {@code QUIT} and {@code RESET}.
+     *
+     * @param caller the client's connection
+     * @param command the command
+     * @return true to receive the command through {@link Machine#command}; false, the default, to let the node answer it at
+     *     once
+     * @throws CommandException to reject the command
+     */
+    default boolean takes(Caller caller, Command command) {
+        return false;
+    }
+
+    /**
+     * How many databases a client can choose from with {@code SELECT}. {@link Caller#database} returns the client's
+     * choice. May be called on any thread.
+     *
+     * @return 1 by default
+     */
+    default int databases() {
+        return 1;
+    }
+
+    /**
+     * Returns the settings that are part of the replicated data, and therefore equal on every node. {@code CONFIG GET}
+     * shows them beside the node's settings. {@code CONFIG SET} of such settings is converted into the write
+     * {@code config-set name value …}, which the state machine must declare. May be called on any thread.
+     *
+     * @return each name in lower case with its value; none by default
+     */
+    default Map<String, String> settings() {
+        return Map.of();
+    }
+
+    /**
+     * Returns this instance's support for {@link Options.Builder#shards}. May be called on any thread.
+     *
+     * @return null by default, so that a node with that option refuses to start
+     */
+    default @Nullable Sharding sharding() {
+        return null;
+    }
+
+    /**
+     * Whether clients may cache keys ({@code CLIENT TRACKING}). The state machine must then declare the keys of its reads
+     * in {@link Machine#commands}, and implement {@link #setKeyListener}. May be called on any thread.
+     *
+     * @return false by default
+     */
+    default boolean reportsKeys() {
+        return false;
+    }
+
+    /**
+     * Sets the listener to which every change of a key must be reported. The listener belongs to this node, so it must
+     * not affect data or replies. Called on the state machine's thread between two commands.
+     *
+     * @param listener the listener; null while no client of this node caches keys, as at the start
+     */
+    default void setKeyListener(@Nullable KeyListener listener) {}
+
+    /**
+     * Resets the counters that {@link Machine#info} reports, for {@code CONFIG RESETSTAT}. Called on the state machine's thread
+     * of one node, so it must not change replicated state.
+     */
+    default void resetStatistics() {}
+
+    /**
+     * The Redis version that {@code INFO} and {@code HELLO} report, from which clients decide which commands they can
+     * use. May be called from any thread.
+     *
+     * @param inUse the {@linkplain Machine#versions command version} that the cluster uses; 0 if the node does not know it yet
+     * @return a version such as {@code 7.2.0}, which is the default
+     */
+    default String redisVersion(int inUse) {
+        return Redis.VERSION;
+    }
+}
