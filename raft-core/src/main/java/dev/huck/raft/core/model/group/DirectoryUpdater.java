@@ -9,17 +9,12 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * Applies {@link DirectoryCommands}. A command may be repeated or delayed for any time, and its sender's directory may have
  * lagged. So each command of a node changes nothing unless the state on which it is based still holds.
  */
 public final class DirectoryUpdater {
-    private static final int NAME = 2;
-    private static final int ID = 3;
-    private static final int ARGUMENT = 4;
-
     private DirectoryUpdater() {}
 
     /**
@@ -28,7 +23,7 @@ public final class DirectoryUpdater {
      * @throws CommandException if an operator's command is refused
      */
     public static GroupDirectory apply(GroupDirectory directory, Command command) {
-        GroupDirectory changed = change(directory, command);
+        GroupDirectory changed = change(directory, new DirectoryEntry(command));
         return changed.isSharded() && !changed.isSame(directory) ? countShardsPerNode(changed) : changed;
     }
 
@@ -50,16 +45,18 @@ public final class DirectoryUpdater {
         return directory.isSharded() ? directory : directory.with(ShardTable.of(count));
     }
 
-    private static GroupDirectory change(GroupDirectory directory, Command command) {
-        return switch (command.string(1)) {
-            case "shards" -> shard(directory, (int) command.integer(2));
-            case "port" ->
-                directory.with(directory.shards().withClusterPort(command.string(2), (int) command.integer(3)));
-            case "create" -> create(directory, command);
-            case "drain" -> drain(directory, command.string(2), command.is(3, "true"));
-            case "rebalance" -> directory.withOperations(directory.drained(), command.is(2, "true"));
+    private static GroupDirectory change(GroupDirectory directory, DirectoryEntry entry) {
+        return switch (entry.change()) {
+            case "shards" -> shard(directory, entry.shardCount());
+            case "port" -> {
+                DirectoryEntry.ClusterPort change = entry.clusterPort();
+                yield directory.with(directory.shards().withClusterPort(change.node(), change.port()));
+            }
+            case "create" -> create(directory, entry);
+            case "drain" -> drain(directory, entry.drain());
+            case "rebalance" -> directory.withOperations(directory.drained(), entry.isRebalancing());
             case "cancel" -> directory.cancelled();
-            default -> changeGroup(directory, command);
+            default -> changeGroup(directory, entry);
         };
     }
 
@@ -74,28 +71,28 @@ public final class DirectoryUpdater {
                 + "': see RAFT GROUP LIST";
     }
 
-    private static GroupDirectory create(GroupDirectory directory, Command command) {
-        String name = command.string(NAME);
-        if (directory.group(name) != null) {
-            throw new CommandException("EXISTS a group named '" + name + "' exists");
+    private static GroupDirectory create(GroupDirectory directory, DirectoryEntry entry) {
+        if (directory.group(entry.groupName()) != null) {
+            throw new CommandException("EXISTS a group named '" + entry.groupName() + "' exists");
         }
+        DirectoryEntry.Create create = entry.create();
         Map<String, Integer> replicas = directory.replicaCounts();
         Map<String, Integer> leaders = directory.preferredLeaderCounts();
         Comparator<String> byReplicas = Comparator.comparing(node -> replicas.getOrDefault(node, 0));
         Comparator<String> byLeaders = Comparator.comparing(node -> leaders.getOrDefault(node, 0));
-        List<String> nodes = words(command, 7).stream()
+        List<String> nodes = create.candidates().stream()
                 .sorted(byReplicas.thenComparing(byLeaders))
-                .limit(command.integer(4))
+                .limit(create.replicas())
                 .sorted(byLeaders)
                 .toList();
-        requireCapacity(directory, nodes, command.integer(6));
+        requireCapacity(directory, nodes, create.limit());
         return directory.with(new GroupRecord(
                 directory.nextId(),
-                name,
-                command.string(3),
+                create.name(),
+                create.kind(),
                 0,
                 false,
-                new GroupRecord.Placement(nodes, command.is(5, "true"), 1),
+                new GroupRecord.Placement(nodes, create.isPinned(), 1),
                 new GroupRecord.Leadership("", 0, nodes.get(0)),
                 List.of()));
     }
@@ -110,22 +107,22 @@ public final class DirectoryUpdater {
         }
     }
 
-    private static GroupDirectory drain(GroupDirectory directory, String node, boolean isDrained) {
+    private static GroupDirectory drain(GroupDirectory directory, DirectoryEntry.Drain drain) {
         SortedSet<String> drained = new TreeSet<>(directory.drained());
-        if (isDrained) {
-            drained.add(node);
+        if (drain.isDrained()) {
+            drained.add(drain.node());
         } else {
-            drained.remove(node);
+            drained.remove(drain.node());
         }
         return directory.withOperations(drained, directory.isRebalancing());
     }
 
-    private static GroupDirectory changeGroup(GroupDirectory directory, Command command) {
-        GroupRecord group = directory.group(command.string(NAME), command.integer(ID));
+    private static GroupDirectory changeGroup(GroupDirectory directory, DirectoryEntry entry) {
+        GroupRecord group = directory.group(entry.groupName(), entry.groupId());
         if (group == null) {
-            throw new CommandException(notFound(command.string(NAME)));
+            throw new CommandException(notFound(entry.groupName()));
         }
-        return switch (command.string(1)) {
+        return switch (entry.change()) {
             case "drop" -> {
                 if (directory.shards().shardOf(group.name()) >= 0) {
                     throw new CommandException("ERR a shard can't be dropped, because the number of shards is fixed");
@@ -133,39 +130,38 @@ public final class DirectoryUpdater {
                 yield directory.without(group.name());
             }
             case "synced" ->
-                directory.with(directory
-                        .shards()
-                        .withSynced(directory.shards().shardOf(group.name()), command.integer(ARGUMENT)));
+                directory.with(
+                        directory.shards().withSynced(directory.shards().shardOf(group.name()), entry.syncedVersion()));
             case "abandon" -> group.isReady() ? directory : directory.without(group.name());
             case "place" -> {
-                List<String> nodes = words(command, ARGUMENT + 1);
-                List<String> added = nodes.stream()
+                DirectoryEntry.Place place = entry.place();
+                List<String> added = place.nodes().stream()
                         .filter(node -> !group.nodes().contains(node))
                         .toList();
-                requireCapacity(directory, added, command.integer(ARGUMENT));
-                yield directory.with(place(group, nodes, true));
+                requireCapacity(directory, added, place.limit());
+                yield directory.with(place(group, place.nodes(), true));
             }
-            case "move" ->
-                command.integer(ARGUMENT) == group.placement().version()
-                        ? directory.with(place(
-                                group,
-                                words(command, ARGUMENT + 1),
-                                group.placement().isPinned()))
+            case "move" -> {
+                DirectoryEntry.Move move = entry.move();
+                yield move.placementVersion() == group.placement().version()
+                        ? directory.with(
+                                place(group, move.nodes(), group.placement().isPinned()))
                         : directory;
-            case "leader" ->
-                command.integer(ARGUMENT + 1) > group.leader().term()
+            }
+            case "leader" -> {
+                DirectoryEntry.Leader leader = entry.leader();
+                yield leader.term() > group.leader().term()
                         ? directory.with(group.with(new GroupRecord.Leadership(
-                                command.string(ARGUMENT),
-                                command.integer(ARGUMENT + 1),
-                                group.leader().preferred())))
+                                leader.node(), leader.term(), group.leader().preferred())))
                         : directory;
+            }
             case "prefer" ->
-                group.nodes().contains(command.string(ARGUMENT))
-                        ? directory.with(prefer(group, command.string(ARGUMENT)))
+                group.nodes().contains(entry.preferredNode())
+                        ? directory.with(prefer(group, entry.preferredNode()))
                         : directory;
             default -> {
-                ReplicaRecord replica = group.replica(command.integer(ARGUMENT));
-                yield replica == null ? directory : directory.with(changeReplica(group, replica, command));
+                ReplicaRecord replica = group.replica(entry.replicaNumber());
+                yield replica == null ? directory : directory.with(changeReplica(group, replica, entry));
             }
         };
     }
@@ -186,14 +182,12 @@ public final class DirectoryUpdater {
                 new GroupRecord.Leadership(group.leader().node(), group.leader().term(), node));
     }
 
-    private static GroupRecord changeReplica(GroupRecord group, ReplicaRecord replica, Command command) {
+    private static GroupRecord changeReplica(GroupRecord group, ReplicaRecord replica, DirectoryEntry entry) {
         ReplicaRecord.State state = replica.state();
-        return switch (command.string(1)) {
-            case "claim" -> claim(group, replica, command.integer(ARGUMENT + 1), command.integer(ARGUMENT + 2));
+        return switch (entry.change()) {
+            case "claim" -> claim(group, replica, entry.claim());
             case "forced" ->
-                command.integer(ARGUMENT + 1) == group.clusterId()
-                        ? forced(group, replica, command.integer(ARGUMENT + 2))
-                        : group;
+                entry.formerClusterId() == group.clusterId() ? forced(group, replica, entry.forcedClusterId()) : group;
             case "lost" ->
                 state == ReplicaRecord.State.CLAIMED || state == ReplicaRecord.State.VOTER
                         ? group.with(replica.with(ReplicaRecord.State.LOST))
@@ -201,13 +195,13 @@ public final class DirectoryUpdater {
             case "joined" ->
                 state == ReplicaRecord.State.CLAIMED ? group.with(replica.with(ReplicaRecord.State.VOTER)) : group;
             case "retire" ->
-                command.integer(ARGUMENT + 1) == group.placement().version()
+                entry.placementVersion() == group.placement().version()
                         ? group.with(replica.with(ReplicaRecord.State.LEAVING))
                         : group;
             case "reinstate" ->
-                isStillLeaving(group, replica, command) ? group.with(replica.with(ReplicaRecord.State.CLAIMED)) : group;
+                isStillLeaving(group, replica, entry) ? group.with(replica.with(ReplicaRecord.State.CLAIMED)) : group;
             case "removed" ->
-                isStillLeaving(group, replica, command)
+                isStillLeaving(group, replica, entry)
                         ? group.withReplicas(group.replicas().stream()
                                 .filter(other -> other.number() != replica.number())
                                 .toList())
@@ -216,9 +210,9 @@ public final class DirectoryUpdater {
         };
     }
 
-    private static boolean isStillLeaving(GroupRecord group, ReplicaRecord replica, Command command) {
+    private static boolean isStillLeaving(GroupRecord group, ReplicaRecord replica, DirectoryEntry entry) {
         return replica.state() == ReplicaRecord.State.LEAVING
-                && command.integer(ARGUMENT + 1) == group.placement().version();
+                && entry.placementVersion() == group.placement().version();
     }
 
     /** Forgets the other replicas at once, so that none of them can report a forced configuration too. */
@@ -233,16 +227,13 @@ public final class DirectoryUpdater {
                 List.of(survivor.with(ReplicaRecord.State.VOTER)));
     }
 
-    private static GroupRecord claim(GroupRecord group, ReplicaRecord replica, long storeId, long clusterId) {
-        boolean hasReturned = replica.state() == ReplicaRecord.State.LOST && replica.storeId() == storeId;
+    private static GroupRecord claim(GroupRecord group, ReplicaRecord replica, DirectoryEntry.Claim claim) {
+        boolean hasReturned = replica.state() == ReplicaRecord.State.LOST && replica.storeId() == claim.storeId();
         if (replica.state() != ReplicaRecord.State.NEW && !hasReturned) {
             return group;
         }
-        return (group.isFounder(replica) ? group.withClusterId(clusterId) : group)
-                .with(new ReplicaRecord(replica.number(), replica.node(), ReplicaRecord.State.CLAIMED, storeId));
-    }
-
-    private static List<String> words(Command command, int from) {
-        return IntStream.range(from, command.count()).mapToObj(command::string).toList();
+        return (group.isFounder(replica) ? group.withClusterId(claim.clusterId()) : group)
+                .with(new ReplicaRecord(
+                        replica.number(), replica.node(), ReplicaRecord.State.CLAIMED, claim.storeId()));
     }
 }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.model.group.ReplicaRecord.State;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,12 +19,37 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DirectoryUpdaterTest {
     private static final List<String> NODES = List.of("1", "2", "3", "4");
 
     private final TestDirectory directory = new TestDirectory();
+
+    /** Replies are part of the digest, so they must stay the same for a command that no node would write. */
+    @Test
+    void malformedCommandFailsOnlyAtThePartThatIsNeeded() {
+        directory.apply(DirectoryCommands.create("a", "kind", 1, false, 9, NODES));
+        long id = directory.group("a").id();
+        long replica = directory.group("a").replicas().get(0).number();
+        assertTrue(refusal(raw("create", "a")).startsWith("EXISTS "));
+        assertThrows(MissingArgumentException.class, () -> directory.apply(raw("create", "b")));
+        assertTrue(refusal(raw("claim", "b", id)).startsWith("NOTFOUND "));
+        assertThrows(MissingArgumentException.class, () -> directory.apply(raw("claim", "a", id, replica)));
+        assertTrue(refusal(raw("newer", "a", id, replica)).contains("unknown to this version"));
+        GroupRecord before = directory.group("a");
+        directory.apply(raw("newer", "a", id, replica + 1));
+        directory.apply(raw("removed", "a", id, replica));
+        directory.apply(raw("forced", "a", id, replica, 5));
+        assertEquals(before, directory.group("a"));
+    }
+
+    private static Command raw(Object... words) {
+        return Command.of(
+                SessionTag.ENGINE,
+                Stream.concat(Stream.of("directory"), Stream.of(words)).toArray());
+    }
 
     private String refusal(Command command) {
         return assertThrows(CommandException.class, () -> directory.apply(command))
