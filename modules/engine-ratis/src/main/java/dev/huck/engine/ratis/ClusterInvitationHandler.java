@@ -4,9 +4,9 @@ import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.replica.recovery.UnusedClusterMarker;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -58,7 +58,7 @@ final class ClusterInvitationHandler {
      * before any client has its reply.
      */
     void committed(LogEntry entry) {
-        if (!used && UnusedClusterMarker.showsUse(entry, folder.name().store())) {
+        if (!used && LogEntryCodec.showsUse(entry, folder.name().store())) {
             used = true;
         }
     }

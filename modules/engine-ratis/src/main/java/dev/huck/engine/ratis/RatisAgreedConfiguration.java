@@ -6,7 +6,6 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +112,7 @@ final class RatisAgreedConfiguration {
             members.add(member.at(member.address(), versions));
         }
         Configuration next = new Configuration(
-                before.index(), members, first ? LocalClusterSettings.of(options) : before.settings(), inUse);
+                before.index(), members, first ? Configuration.Settings.of(options) : before.settings(), inUse);
         return mayRaise ? next.withRaisedMachineVersion() : next;
     }
 

@@ -7,22 +7,20 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.node.AbstractNode;
 import dev.huck.raft.core.node.ClientServingComponents;
+import dev.huck.raft.core.node.EngineResources;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
-import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,23 +80,23 @@ final class RatisNode extends AbstractNode {
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
         ProductionEnvironment environment = new ProductionEnvironment(inside, failureHandler(opened));
         Transport transport = null;
-        MachineSource machines = null;
+        EngineResources resources = null;
         try {
             transport = environment.openTransport();
-            machines = MachineSource.open(supplier, environment);
+            resources = EngineResources.open(environment, inside, transport, supplier);
             String address = advertisedAddress(inside, transport);
-            RatisStorageRecovery recovery = new RatisStorageRecovery(environment, inside, transport, machines);
+            RatisStorageRecovery recovery = new RatisStorageRecovery(resources);
             NodeIdentityFile identity = recovery.openIdentity(options.directory(), address);
             SnapshotStore snapshots = recovery.recoverNode(identity);
-            RatisNode node = new RatisNode(inside, environment, transport, machines, identity, snapshots, null);
+            RatisNode node = new RatisNode(resources, identity, snapshots, null);
             node.startNode(identity, supplier);
             opened.complete(node);
             return node;
         } catch (IOException e) {
-            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+            throw EngineResources.storageFailed(e);
         } finally {
             if (!opened.isDone()) {
-                Optional.ofNullable(machines).ifPresent(MachineSource::close);
+                Optional.ofNullable(resources).ifPresent(EngineResources::closeMachines);
                 Optional.ofNullable(transport).ifPresent(Transport::close);
                 environment.close();
             }
@@ -115,7 +113,7 @@ final class RatisNode extends AbstractNode {
         NodeEnvironment environment = setup.environment();
         Options options = setup.options();
         GroupRecord unclaimedIn = setup.unclaimedIn();
-        MachineSource toClose = null;
+        EngineResources toClose = null;
         try {
             ReplicaIdentityFile identity = ReplicaIdentityFile.read(options.directory(), name);
             boolean isNew = identity == null;
@@ -125,13 +123,11 @@ final class RatisNode extends AbstractNode {
                 }
                 identity = ReplicaIdentityFile.create(name, unclaimedIn, environment.random());
             }
-            Transport transport = environment.openTransport();
-            MachineSource machines = MachineSource.open(setup.machine(), environment);
-            toClose = machines;
-            SnapshotStore snapshots =
-                    new RatisStorageRecovery(environment, options, transport, machines).recoverReplica(identity, isNew);
-            RatisNode node = new RatisNode(
-                    options, environment, transport, machines, identity, snapshots, new Parent(setup, home));
+            EngineResources resources =
+                    EngineResources.open(environment, options, environment.openTransport(), setup.machine());
+            toClose = resources;
+            SnapshotStore snapshots = new RatisStorageRecovery(resources).recoverReplica(identity, isNew);
+            RatisNode node = new RatisNode(resources, identity, snapshots, new Parent(setup, home));
             if (isNew && unclaimedIn != null) {
                 // A deposed leader may still count this node's earlier replica as a voter.
                 node.applier.startInTerm(unclaimedIn.leader().term());
@@ -140,37 +136,31 @@ final class RatisNode extends AbstractNode {
             toClose = null;
             return node;
         } catch (IOException e) {
-            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
+            throw EngineResources.storageFailed(e);
         } finally {
-            Optional.ofNullable(toClose).ifPresent(MachineSource::close);
+            Optional.ofNullable(toClose).ifPresent(EngineResources::closeMachines);
         }
     }
 
     private RatisNode(
-            Options options,
-            NodeEnvironment environment,
-            Transport transport,
-            MachineSource machines,
-            GroupIdentity identity,
-            SnapshotStore snapshots,
-            @Nullable Parent parent)
+            EngineResources resources, GroupIdentity identity, SnapshotStore snapshots, @Nullable Parent parent)
             throws IOException {
-        this.options = options;
+        NodeEnvironment environment = resources.environment();
+        Transport transport = resources.transport();
+        this.options = resources.options();
         this.identity = identity;
         RatisMemberId name = identity.name();
-        this.host = parent == null
-                ? ProcessResources.of(environment, options, transport)
-                : parent.setup().node().forReplica(environment, options, transport);
+        this.host = resources.newHost(parent == null ? null : parent.setup());
         this.clients = new ClientServingComponents(
                 host,
-                machines,
+                resources.machines(),
                 snapshots,
                 this::shutdown,
                 parent == null ? groupHost() : parent.setup().group());
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
         this.members = new RatisClusterAdmin(host, identity, snapshots);
         clients.acceptClientsWhileLoading(this, name.id(), name.store());
-        this.machine = clients.open(replication, members, new NoOpStateDigestChannel(name.store()));
+        this.machine = clients.openWithoutDigests(replication, members, name.store());
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         this.agreed = new RatisAgreedConfiguration(
                 options,
@@ -183,8 +173,7 @@ final class RatisNode extends AbstractNode {
                 new PeerRequestHandler(transport, frame -> groupHost().received(frame, sender -> {}), agreed::report);
         this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
-        Command afterBackup =
-                RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null);
+        Command afterBackup = resources.commandAfterRestore(snapshots).orElse(null);
         RatisServer server = parent == null
                 ? new RatisServer(identity, options, transport.address(), applier)
                 : parent.home().server();

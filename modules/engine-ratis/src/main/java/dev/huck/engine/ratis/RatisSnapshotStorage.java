@@ -2,9 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
-import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.node.EngineResources;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.File;
@@ -182,10 +180,7 @@ final class RatisSnapshotStorage implements StateMachineStorage {
     }
 
     private SnapshotStore.SnapshotInfo copy(SingleFileSnapshotInfo received) throws IOException {
-        Path path = received.getFile().getPath();
-        try (Disk.File file = ReadOnlyDisk.openFile(path)) {
-            return BackupFile.check(file, path.toString()).copyTo(snapshots);
-        }
+        return EngineResources.importSnapshot(received.getFile().getPath(), snapshots);
     }
 
     /** Deletes the links to older snapshots from Ratis's folder. A newer file has just been received. */

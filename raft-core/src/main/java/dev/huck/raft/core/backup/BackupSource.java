@@ -4,17 +4,21 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.program.SchemaTable;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +36,7 @@ public record BackupSource(Path path) {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** Opens the backup file for reading. */
-    public Disk.File open() throws IOException {
+    Disk.File open() throws IOException {
         if (!Files.isRegularFile(path)) {
             throw refused(Files.exists(path) ? "it is not a file" : "there is no such file");
         }
@@ -49,7 +53,7 @@ public record BackupSource(Path path) {
     }
 
     /** Verifies the checksums of the whole backup file. */
-    public BackupFile check(Disk.File file) throws IOException {
+    BackupFile check(Disk.File file) throws IOException {
         try {
             return BackupFile.check(file, path.toString());
         } catch (CorruptSnapshotException e) {
@@ -61,7 +65,7 @@ public record BackupSource(Path path) {
      * Loads the backup into a state machine, because only the state machine can detect a backup of another program.
      * Returns the command, if any, that the state machine wants executed first after the restore.
      */
-    public Optional<Command> loadIntoMachine(BackupFile backup, Machine machine) throws IOException {
+    Optional<Command> loadIntoMachine(BackupFile backup, Machine machine) throws IOException {
         try {
             backup.read(in -> load(in, machine));
             requireVersion(backup.info().configuration().machine(), machine.versions());
@@ -70,6 +74,31 @@ public record BackupSource(Path path) {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw unreadable(e);
+        }
+    }
+
+    /** Saves the backup as a snapshot of term 0. It keeps its index, from which the state machine may have derived numbers. */
+    public void saveWithoutTerm(MachineSource machines, SnapshotStore to) throws IOException {
+        try (Disk.File file = open()) {
+            BackupFile backup = check(file);
+            SnapshotStore.SnapshotInfo info = backup.info();
+            loadIntoMachine(backup, machines.getEmpty());
+            to.save(
+                    new LogPosition(info.position().index(), 0),
+                    info.configuration(),
+                    info.stamp(),
+                    info.digest(),
+                    out -> backup.read(in -> copy(in, out)));
+        }
+    }
+
+    private static void copy(DataInput in, DataOutput out) throws IOException {
+        try {
+            while (true) {
+                out.writeByte(in.readByte());
+            }
+        } catch (EOFException end) {
+            // A DataInput signals its end only by this exception.
         }
     }
 

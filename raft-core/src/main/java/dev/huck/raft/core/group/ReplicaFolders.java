@@ -8,11 +8,11 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.backup.RestoredGroupFiles;
 import dev.huck.raft.core.group.env.ReplicaEnvironment;
 import dev.huck.raft.core.group.env.SharedThreadPools;
+import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.storage.ReplicaFile;
-import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.apply.PublishedGroupDirectory;
 import dev.huck.raft.core.server.connection.GroupContext;
@@ -129,7 +129,7 @@ final class ReplicaFolders {
                 node.home().node().status().id(),
                 node.home().node().address(),
                 identity,
-                directory.get().isInUse() ? directory.settings() : LocalClusterSettings.of(node.options()));
+                directory.get().isInUse() ? directory.settings() : Settings.of(node.options()));
     }
 
     /**

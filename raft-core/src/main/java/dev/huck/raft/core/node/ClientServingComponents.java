@@ -17,9 +17,9 @@ import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.backup.Backups;
-import dev.huck.raft.core.backup.RestoreInput;
 import dev.huck.raft.core.backup.ScheduledBackups;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.engine.Replicator;
@@ -73,8 +73,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     /**
      * Creates a service that serves no clients until {@link #open} is called.
      *
-     * @param host the resources that the whole process shares
-     * @param snapshots the stored snapshots of the state machine
      * @param shutdown starts stopping the node, without waiting for the end
      * @param group connects the server to the node's other groups
      */
@@ -167,18 +165,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return backups == null ? Optional.empty() : Optional.of(backups.check());
     }
 
-    /** Returns what an engine restores if the options name a backup. */
-    public static RestoreInput restoreInput(
-            NodeEnvironment environment, Options options, Transport transport, MachineSource machines) {
-        return new RestoreInput(
-                options,
-                AbstractNode.advertisedAddress(options, transport),
-                machines,
-                machine -> describeNodeCommands(environment, options, transport, machine));
-    }
-
     /** Scripts can ask which commands exist, so a replay needs the node's command table. It runs none of them. */
-    private static Function<Command, @Nullable CommandSpec> describeNodeCommands(
+    static Function<Command, @Nullable CommandSpec> describeNodeCommands(
             NodeEnvironment environment, Options options, Transport transport, Machine machine) {
         ProcessResources host = ProcessResources.of(environment, options, transport);
         try {
@@ -257,6 +245,11 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         }
         boot.accept(opened.runner());
         return opened.runner();
+    }
+
+    /** Opens the server for an engine that can send nothing but log entries, and so does not detect divergence. */
+    public ReplicatedMachine openWithoutDigests(Replicator replicator, ClusterAdmin cluster, long storeId) {
+        return open(replicator, cluster, new NoOpStateDigestChannel(storeId));
     }
 
     /** Returns null if the node has no folder for backups. */

@@ -30,7 +30,6 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.loop.RaftEventLoop;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
-import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.util.List;
@@ -80,16 +79,13 @@ public final class RaftNode extends AbstractNode {
         try {
             opened.transport = environment.openTransport();
             String address = advertisedAddress(options, opened.transport);
-            MachineSource machines = MachineSource.open(supplier, environment);
+            EngineResources resources = EngineResources.open(environment, options, opened.transport, supplier);
+            MachineSource machines = resources.machines();
             opened.machines = machines;
-            DiskStateKeeper state = machines.disk();
-            if (state != null && !environment.disk().list("").contains("node")) {
-                state.requireNoState();
+            if (machines.disk() != null && !environment.disk().list("").contains("node")) {
+                resources.requireNoState();
             }
-            BackupRestorer.restoreIfRequested(
-                    environment,
-                    address,
-                    ClientServingComponents.restoreInput(environment, options, opened.transport, machines));
+            BackupRestorer.restoreIfRequested(environment, address, resources.restoreInput());
             opened.file = NodeFile.open(environment.disk());
             // The log is opened before anything is written, so that a missing log store leaves the directory unchanged.
             opened.log = StartupLogRecovery.open(environment, opened.file, options.durability());
@@ -102,10 +98,8 @@ public final class RaftNode extends AbstractNode {
                     SnapshotStore.open(environment.disk(), options.snapshotsKept(), environment::nanoTime);
             NodeRecord record =
                     NodeStartup.loadOrCreateIdentity(environment, options, opened.file, before, opened.log, address);
-            if (state != null) {
-                boolean isEmpty = opened.log.store().last().index() == 0 && snapshots.newest() == null;
-                state.recover(snapshots, isEmpty && !record.founded());
-            }
+            boolean isEmpty = opened.log.store().last().index() == 0 && snapshots.newest() == null;
+            resources.recoverState(snapshots, isEmpty && !record.founded());
             record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
             record = NodeStartup.createClusterIfNew(
                     record,
@@ -119,7 +113,7 @@ public final class RaftNode extends AbstractNode {
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
             ForcedClusterMarker.appendFirstCommandIfMarked(
                     environment, opened.log, snapshots, record.storeId(), machines);
-            RaftNode node = new RaftNode(environment, options, machines, opened, record, snapshots, replica);
+            RaftNode node = new RaftNode(resources, opened, record, snapshots, replica);
             if (replica == null) {
                 node.attachGroups(node.new RaftGroupEngine(), supplier);
             }
@@ -171,21 +165,16 @@ public final class RaftNode extends AbstractNode {
     }
 
     private RaftNode(
-            NodeEnvironment environment,
-            Options options,
-            MachineSource machines,
+            EngineResources resources,
             OpenedResources opened,
             NodeRecord record,
             SnapshotStore snapshots,
             @Nullable ReplicaSetup replica)
             throws IOException {
         this.record = record;
-        Transport transport = Objects.requireNonNull(opened.transport);
-        this.host = replica == null
-                ? ProcessResources.of(environment, options, transport)
-                : replica.node().forReplica(environment, options, transport);
+        this.host = resources.newHost(replica);
         this.clients = new ClientServingComponents(
-                host, machines, snapshots, this::shutdown, replica == null ? groupHost() : replica.group());
+                host, resources.machines(), snapshots, this::shutdown, replica == null ? groupHost() : replica.group());
         clients.acceptClientsWhileLoading(this, record.nodeId(), record.storeId());
         this.loop = new RaftEventLoop(
                 host,

@@ -3,6 +3,7 @@ package dev.huck.raft.core.model.cluster;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import java.util.ArrayList;
@@ -68,6 +69,21 @@ public record Configuration(long index, List<Member> members, Settings settings,
                 long electionMaxNanos,
                 int driftPermille) {
             this(durability, heartbeatNanos, electionMinNanos, electionMaxNanos, driftPermille, SessionLimits.DEFAULT);
+        }
+
+        /** The settings of a cluster that a node with these options creates. */
+        public static Settings of(Options options) {
+            return new Settings(
+                    options.durability(),
+                    options.heartbeat().toNanos(),
+                    options.electionTimeoutMin().toNanos(),
+                    options.electionTimeoutMax().toNanos(),
+                    Settings.DEFAULT.driftPermille(),
+                    new SessionLimits(
+                            options.sessionExpiry().toNanos(),
+                            options.maxSessions(),
+                            options.sessionReplyBytes(),
+                            options.sessionTotalBytes()));
         }
     }
 

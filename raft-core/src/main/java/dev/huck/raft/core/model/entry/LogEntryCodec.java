@@ -1,6 +1,7 @@
 package dev.huck.raft.core.model.entry;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationCodec;
@@ -273,5 +274,21 @@ public final class LogEntryCodec {
     public static Configuration configuration(long index, byte[] payload) {
         return ConfigurationCodec.decode(ByteBuffer.wrap(payload, HEADER, payload.length - HEADER))
                 .at(index);
+    }
+
+    /**
+     * Whether a log entry shows that the cluster is in use: it holds a client's command, or a configuration with another member.
+     *
+     * @param self the store id of the node that created the cluster
+     */
+    public static boolean showsUse(LogEntry entry, long self) {
+        return switch (type(entry.payload())) {
+            case NOOP -> false;
+            case CONFIGURATION ->
+                configuration(entry.index(), entry.payload()).members().stream()
+                        .anyMatch(member -> member.storeId() != self);
+            case COMMANDS -> !commands(entry.payload()).stream().allMatch(SchemaAnnouncement::isAnnouncement);
+            default -> true;
+        };
     }
 }

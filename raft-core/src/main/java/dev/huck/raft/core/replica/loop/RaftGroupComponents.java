@@ -10,6 +10,7 @@ import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
@@ -178,13 +179,7 @@ final class RaftGroupComponents {
         this.registration =
                 new SelfRegistration(environment, thread, peers, self, new RegistrationHost(raft, loop, failed));
         this.bootstrap = new ClusterBootstrap(
-                environment,
-                thread,
-                peers,
-                self,
-                options,
-                LocalClusterSettings.of(options),
-                new BootstrapNodeAdapter(this, loop));
+                environment, thread, peers, self, options, Settings.of(options), new BootstrapNodeAdapter(this, loop));
         this.peers.setDiscoveredMembers(bootstrap::members);
         this.clusterGuard = new AccidentalClusterGuard(this, loop);
         this.peers.onForeignClusterMessage(clusterGuard::onForeignClusterMessage);

@@ -3,7 +3,6 @@ package dev.huck.raft.core.replica.recovery;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
-import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,24 +38,9 @@ public final class LocalClusterSettings {
         }
     }
 
-    /** The settings of a cluster that a node with these options creates. */
-    public static Settings of(Options options) {
-        return new Settings(
-                options.durability(),
-                options.heartbeat().toNanos(),
-                options.electionTimeoutMin().toNanos(),
-                options.electionTimeoutMax().toNanos(),
-                Settings.DEFAULT.driftPermille(),
-                new SessionLimits(
-                        options.sessionExpiry().toNanos(),
-                        options.maxSessions(),
-                        options.sessionReplyBytes(),
-                        options.sessionTotalBytes()));
-    }
-
     /** Describes, for the operator, each option that the cluster's settings override. */
     static List<String> overriddenOptions(Options options, Settings agreed) {
-        Settings own = of(options);
+        Settings own = Settings.of(options);
         List<String> found = new ArrayList<>();
         if (agreed.durability() != own.durability()) {
             found.add("durability " + agreed.durability() + ", not " + own.durability());

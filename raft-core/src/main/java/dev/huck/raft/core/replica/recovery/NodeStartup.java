@@ -229,7 +229,7 @@ public final class NodeStartup {
                     1,
                     List.of(new Member(
                             record.storeId(), record.nodeId(), record.address(), Member.VotingStatus.VOTER, versions)),
-                    LocalClusterSettings.of(options),
+                    Configuration.Settings.of(options),
                     versions.machineMax());
             store.append(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(now, first))));
             store.sync();

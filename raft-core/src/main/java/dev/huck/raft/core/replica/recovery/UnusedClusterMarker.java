@@ -1,10 +1,8 @@
 package dev.huck.raft.core.replica.recovery;
 
-import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.SchemaAnnouncement;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -77,27 +75,10 @@ public final class UnusedClusterMarker {
         }
         long[] unused = {0};
         store.read(1, entry -> {
-            boolean isUse = showsUse(entry, self);
+            boolean isUse = LogEntryCodec.showsUse(entry, self);
             unused[0] += isUse ? 0 : 1;
             return !isUse;
         });
         return unused[0] == store.last().index();
-    }
-
-    /**
-     * Whether a log entry shows that the cluster is in use: it holds a client's command, or a configuration with another member.
-     *
-     * @param self the store id of the node that created the cluster
-     */
-    public static boolean showsUse(LogEntry entry, long self) {
-        return switch (LogEntryCodec.type(entry.payload())) {
-            case LogEntryCodec.NOOP -> false;
-            case LogEntryCodec.CONFIGURATION ->
-                LogEntryCodec.configuration(entry.index(), entry.payload()).members().stream()
-                        .anyMatch(member -> member.storeId() != self);
-            case LogEntryCodec.COMMANDS ->
-                !LogEntryCodec.commands(entry.payload()).stream().allMatch(SchemaAnnouncement::isAnnouncement);
-            default -> true;
-        };
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class LocalClusterSettingsTest {
     @Test
     void noOptionIsReportedIfOptionsMatchTheClusterSettings() {
         Options options = Options.builder().durability(Durability.MEDIUM).build();
-        assertEquals(List.of(), LocalClusterSettings.overriddenOptions(options, LocalClusterSettings.of(options)));
+        assertEquals(List.of(), LocalClusterSettings.overriddenOptions(options, Settings.of(options)));
     }
 
     @Test
@@ -30,7 +31,7 @@ class LocalClusterSettingsTest {
                         "shortest election timeout 600 ms, not 300 ms",
                         "longest election timeout 1200 ms, not 700 ms"),
                 LocalClusterSettings.overriddenOptions(
-                        own, LocalClusterSettings.of(Options.builder().build())));
+                        own, Settings.of(Options.builder().build())));
     }
 
     @Test
@@ -39,7 +40,7 @@ class LocalClusterSettingsTest {
         assertEquals(
                 1,
                 LocalClusterSettings.overriddenOptions(
-                                own, LocalClusterSettings.of(Options.builder().build()))
+                                own, Settings.of(Options.builder().build()))
                         .size());
     }
 }

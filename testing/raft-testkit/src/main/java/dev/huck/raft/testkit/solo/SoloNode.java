@@ -4,7 +4,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.NoOpStateDigestChannel;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -61,7 +60,7 @@ public final class SoloNode implements AutoCloseable {
                     this::closeInBackground);
             clients = opened;
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
-            machine = clients.open(log, log, new NoOpStateDigestChannel(1));
+            machine = clients.openWithoutDigests(log, log, 1);
             log.serve(machine);
         } catch (IOException | RuntimeException e) {
             environment.close();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores backups with a program other than the one that wrote them. */
 @Tag("long")
-class RatisBackupRestorerTest {
+class RatisRestoreTest {
     @TempDir
     Path folder;
 
