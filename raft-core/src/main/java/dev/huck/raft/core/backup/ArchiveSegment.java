@@ -52,7 +52,6 @@ record ArchiveSegment(Path file, long first, long writer) {
      * Appends entries durably, and verifies them by reading them back.
      *
      * @param offset the length after the last successful call, beyond which the file is overwritten; 0 creates the file
-     * @return the new length
      * @throws NoSuchFileException if the file has been deleted
      */
     long append(long offset, List<LogEntry> entries) throws IOException {

@@ -62,7 +62,6 @@ public final class BackupRestorer {
      * @param address at which others reach the node
      * @param input the node's options and state machines
      * @throws HuckException.StartFailed if the directory has other data, or the backup can't be used
-     * @throws IOException if the disk failed
      */
     public static void restoreIfRequested(NodeEnvironment environment, String address, RestoreInput input)
             throws IOException {

@@ -4,11 +4,7 @@ import dev.huck.raft.api.Groups;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A folder with one file {@code NAME.backup} for each group, as {@code RAFT GROUP BACKUP} writes it.
- *
- * @param path the folder
- */
+/** A folder with one file {@code NAME.backup} for each group, as {@code RAFT GROUP BACKUP} writes it. */
 record BackupSet(Path path) {
     private static final String SUFFIX = ".backup";
 

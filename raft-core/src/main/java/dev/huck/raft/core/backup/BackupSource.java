@@ -29,8 +29,6 @@ import org.slf4j.Logger;
 /**
  * The backup file that {@code --restore} names, and the checks that every engine runs on it before writing anything. A
  * check that fails throws {@link HuckException.StartFailed}.
- *
- * @param path the file
  */
 public record BackupSource(Path path) {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");

@@ -9,8 +9,6 @@ import java.nio.file.Path;
 /**
  * The backups from which a restored node has yet to found its groups. They are durable in the node's directory before the
  * default group is restored, so the restore continues after a crash, even without {@code --restore}.
- *
- * @param directory the node's directory
  */
 public record RestoredGroupFiles(Path directory) {
     private Path folder() {

@@ -87,11 +87,7 @@ public final class Raft {
         }
     }
 
-    /**
-     * Sets the newest version of the protocol that this node may use. Call before the first step.
-     *
-     * @param newest the protocol version
-     */
+    /** Sets the newest version of the protocol that this node may use. Call before the first step. */
     public void protocolMax(int newest) {
         protocolMax = newest;
     }

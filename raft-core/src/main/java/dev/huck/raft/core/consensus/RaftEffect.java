@@ -187,7 +187,6 @@ public sealed interface RaftEffect {
      * Reports that a batch of reads may be answered once the state machine has applied the read index.
      *
      * @param batch the batch number given in {@link RaftEvent.Read}
-     * @param index the read index
      */
     record ReadReady(long batch, long index) implements RaftEffect {
         @Override
@@ -253,7 +252,6 @@ public sealed interface RaftEffect {
     /**
      * Reads a chunk of the newest snapshot; answered by {@link RaftEvent.SnapshotChunkRead}.
      *
-     * @param peer the node that the chunk is for
      * @param stream the replication stream that the transfer belongs to
      * @param position the snapshot that the transfer began with; {@link LogPosition#START} for the newest snapshot
      * @param offset where to begin
@@ -306,7 +304,6 @@ public sealed interface RaftEffect {
     /**
      * Reports that this node is recovering from a possible data loss and has no contact with a leader.
      *
-     * @param loss the cause of the possible data loss
      * @param silent voters that have not answered
      */
     record RecoveryWaiting(DataLossCause loss, List<Long> silent) implements RaftEffect {

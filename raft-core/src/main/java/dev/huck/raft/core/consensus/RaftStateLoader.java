@@ -68,7 +68,6 @@ public final class RaftStateLoader {
      *
      * @param termAtSnapshot the log's term at the snapshot's index; 0 if it has no entry there
      * @param snapshot what the snapshot covers; {@link LogPosition#START} for none
-     * @return what to do
      */
     public static LogStartupAction decide(
             LogPosition base, LogPosition last, long termAtSnapshot, LogPosition snapshot) {
@@ -125,7 +124,6 @@ public final class RaftStateLoader {
      *
      * @param random the source of random election timeouts
      * @param now monotonic nanoseconds
-     * @return the core
      */
     public Raft start(ConsensusLimits limits, RandomGenerator random, long now) {
         if (log.last().term() > hardState.term()) {

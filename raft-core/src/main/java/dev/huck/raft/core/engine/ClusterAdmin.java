@@ -62,8 +62,6 @@ public interface ClusterAdmin {
 
     /**
      * Whether this node is the leader and has not heard from the member for the maximum election timeout. Thread-safe.
-     *
-     * @param member the member's store id
      */
     boolean isUnresponsive(long member);
 

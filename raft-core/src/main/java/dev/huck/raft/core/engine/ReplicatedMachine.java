@@ -38,7 +38,6 @@ public interface ReplicatedMachine {
      * Allows reads to run once the state machine has applied the read index.
      *
      * @param reads the reads that the leader has confirmed, in the order of submission
-     * @param index the read index
      * @param term the term of the leader lease that admitted the reads, which is checked again after each read; 0 if a
      *     quorum confirmed the reads
      */
@@ -48,7 +47,6 @@ public interface ReplicatedMachine {
      * Reports that all entries committed at a given time are at or below an index. Reads with a staleness bound use
      * this information.
      *
-     * @param index the read index
      * @param at the time at which the read index was requested, on this node's monotonic clock
      */
     void onCommitIndexConfirmed(long index, long at);

@@ -123,7 +123,6 @@ public interface Replicator {
     /**
      * Reports that the state machine is applying the first entry of a term, which cancels all blocked commands.
      *
-     * @param term the new term
      * @param ranks the {@linkplain ClientRequest#rank ranks} with which the cancelled commands will be submitted again
      */
     default void onBlockedCommandsReleased(long term, List<Long> ranks) {}

@@ -12,7 +12,6 @@ public interface StateDigestChannel {
     /**
      * Returns the address of a member.
      *
-     * @param member the member's store id
      * @return host:port; null if the address is unknown
      */
     @Nullable

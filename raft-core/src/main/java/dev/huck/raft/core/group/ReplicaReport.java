@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The health of a replica that the directory of groups assigns to this node, at one moment.
  *
- * @param group the group's name
  * @param record the replica according to the directory
  * @param running null if the replica does not run
  * @param status null if the replica does not run

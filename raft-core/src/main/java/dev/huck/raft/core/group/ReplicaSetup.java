@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param environment has the replica's folder and identity. Close it when the replica has stopped
  * @param options name no cluster to join: the founder creates the group, and other replicas wait for an invitation
  * @param machine creates the group's state machines
- * @param node the resources of the replica's node
  * @param group connects the replica's server to its node
  * @param unclaimedIn the group's record if the directory shows that the replica has never been a member; otherwise null
  */

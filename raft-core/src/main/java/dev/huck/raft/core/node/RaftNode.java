@@ -59,12 +59,7 @@ public final class RaftNode extends AbstractNode {
     /** Allocated in advance, because the heap may be full when the node has to stop. */
     private final Consumer<@Nullable HuckException> release = this::release;
 
-    /**
-     * Opens the data directory, recovers the node's state and starts the node.
-     *
-     * @param supplier creates new state machine instances
-     * @return the running node
-     */
+    /** Opens the data directory, recovers the node's state and starts the node. */
     public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> supplier) {
         return open(environment, options, supplier, null);
     }

@@ -67,7 +67,6 @@ final class DataDirectoryScan {
      * Reads and verifies all files in a node's directory.
      *
      * @param log opens a copy of the log
-     * @param damages receives each damage that is found
      * @throws IOException if something can't be read for another reason than damage
      */
     static DataDirectoryScan scan(Disk disk, LogCopySource log, Consumer<DirectoryDamage> damages) throws IOException {

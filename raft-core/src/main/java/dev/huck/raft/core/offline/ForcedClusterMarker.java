@@ -43,9 +43,7 @@ public final class ForcedClusterMarker {
      *
      * @param log the log of a node that has not started yet
      * @param storeId the id of this node's directory
-     * @param machines creates new state machines
      * @throws HuckException.StartFailed if the state machine can't read the newest snapshot
-     * @throws IOException if the disk failed
      */
     public static void appendFirstCommandIfMarked(
             NodeEnvironment environment,

@@ -13,7 +13,6 @@ import java.util.List;
  * The commands that an operator drops from the log: a command at which every node fails, and all commands after it. The
  * commands before it in the same entry stay, as their replies may have been sent.
  *
- * @param index the command's entry
  * @param ordinal how many commands of the entry come before it
  * @param last the end of the log
  */

@@ -26,7 +26,6 @@ public final class CommittedLog {
      * Returns the term of a committed entry.
      *
      * @param index the entry's index, after {@link #base} and up to {@link #last}
-     * @return the term
      */
     public long term(long index) {
         int run = runs - 1;
@@ -64,7 +63,6 @@ public final class CommittedLog {
     /**
      * Adds the next committed entry.
      *
-     * @param term its term
      * @param inTerm the term in which it was committed
      */
     public void add(long term, long inTerm) {

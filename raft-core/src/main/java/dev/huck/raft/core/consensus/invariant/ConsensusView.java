@@ -85,7 +85,6 @@ public interface ConsensusView {
     /**
      * Returns the term of an entry.
      *
-     * @param index the entry
      * @return its term; 0 if it is not in the log
      */
     long termAt(long index);

@@ -15,7 +15,6 @@ public final class MonitorLineFormatter {
      * Formats one command with its time, database and client address.
      *
      * @param database the database that the client has selected
-     * @param remote the client's address
      * @param wallNanos when it arrived
      * @return one line
      */

@@ -35,8 +35,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * Settings of the whole cluster rather than of one node.
      *
      * @param durability when a write counts as durable on a member
-     * @param electionMinNanos shortest election timeout
-     * @param electionMaxNanos longest election timeout
      * @param driftPermille how far clocks may drift apart, in thousandths: a leader lease is shortened by this fraction
      * @param sessions bounds of the table of client sessions
      */
@@ -58,8 +56,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
          * Creates settings with the default limits for client sessions.
          *
          * @param durability when a write counts as durable on a member
-         * @param electionMinNanos shortest election timeout
-         * @param electionMaxNanos longest election timeout
          * @param driftPermille how far clocks may drift apart, in thousandths
          */
         public Settings(
@@ -194,7 +190,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
     /**
      * Refuses a program that does not support the version of the state machine's commands that is in use.
      *
-     * @param program the program's versions
      * @throws HuckException.StartFailed if this configuration has members, and the program lacks their version
      */
     public void requireSupport(VersionRange program) {
@@ -298,11 +293,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
         return values[(count - 1) / 2];
     }
 
-    /**
-     * Returns a copy of this configuration with another log index.
-     *
-     * @return the configuration
-     */
+    /** Returns a copy of this configuration with another log index. */
     public Configuration at(long at) {
         return new Configuration(at, members, settings, machine);
     }
@@ -386,7 +377,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * Converts the configuration to its description in the public API.
      *
      * @param commitIndex the last entry that is known to be committed
-     * @return the description
      */
     public ConfigurationInfo describe(long commitIndex) {
         return new ConfigurationInfo(index, index <= commitIndex, isJoint(), isPlanned(), protocol(), machine);

@@ -27,7 +27,6 @@ public record ConfigurationChange(long basis, List<Step> steps) {
      * Creates a change that applies to whichever configuration is current.
      *
      * @param steps at least one
-     * @return the change
      */
     public static ConfigurationChange of(Step... steps) {
         return new ConfigurationChange(0, List.of(steps));

@@ -53,7 +53,6 @@ public final class ConfigurationCodec {
      * Decodes a configuration that {@link #encode} wrote.
      *
      * @param in the bytes; positioned after the configuration on return
-     * @return the configuration
      * @throws IllegalArgumentException when the bytes are not a configuration
      */
     public static Configuration decode(ByteBuffer in) {

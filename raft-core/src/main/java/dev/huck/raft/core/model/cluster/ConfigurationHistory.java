@@ -31,7 +31,6 @@ public final class ConfigurationHistory {
      * to be committed (dissertation §4.2.2). Such a node may be the only one that has that entry, and then the
      * remaining voters can't elect a leader without it.
      *
-     * @param storeId the node's store id
      * @param commit the last entry that is known to be committed
      * @return true if it may campaign
      */
@@ -50,7 +49,6 @@ public final class ConfigurationHistory {
      * Whether a node was a member and has certainly been removed. A node that appears in none of these configurations
      * does not count as removed: the log may not have reached the entry that adds it.
      *
-     * @param storeId the node's store id
      * @param commit the last entry that is known to be committed
      * @return true if the removal is committed
      */
@@ -92,11 +90,7 @@ public final class ConfigurationHistory {
         }
     }
 
-    /**
-     * Replaces the history by a snapshot's configuration, when the log is reset to that snapshot.
-     *
-     * @param configuration the snapshot's configuration
-     */
+    /** Replaces the history by a snapshot's configuration, when the log is reset to that snapshot. */
     public void reset(Configuration configuration) {
         history.clear();
         history.add(configuration);

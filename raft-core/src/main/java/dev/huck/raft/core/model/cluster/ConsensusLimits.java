@@ -60,7 +60,6 @@ public record ConsensusLimits(
      * @param budget {@link #budgetBytes}, and the upper bound for {@link #cacheBytes}
      * @param snapshotEvery {@link #snapshotEveryBytes}
      * @param logTail {@link #logTailBytes}
-     * @return the limits
      */
     public ConsensusLimits with(long budget, long snapshotEvery, long logTail) {
         return new ConsensusLimits(

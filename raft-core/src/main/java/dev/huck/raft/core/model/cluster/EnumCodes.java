@@ -7,8 +7,6 @@ import java.util.List;
 /**
  * Maps enum constants to the byte codes that represent them in files and messages: a constant's code is its position in
  * a list. Constants may therefore be renamed and reordered in their enum, but a code is never reassigned.
- *
- * @param <T> the type of the constants
  */
 public final class EnumCodes<T> {
     /** The codes of the durability levels. */
@@ -38,11 +36,7 @@ public final class EnumCodes<T> {
         this.values = List.copyOf(values);
     }
 
-    /**
-     * Returns the byte code that represents a constant.
-     *
-     * @return the code
-     */
+    /** Returns the byte code that represents a constant. */
     public byte of(T value) {
         return (byte) values.indexOf(value);
     }
@@ -51,7 +45,6 @@ public final class EnumCodes<T> {
      * Returns the constant that a byte code represents.
      *
      * @param code any byte
-     * @return the constant
      * @throws IllegalArgumentException when no constant has this code
      */
     public T value(byte code) {

@@ -83,7 +83,6 @@ public record Member(
          *
          * @param protocolMax newest protocol version that it may announce; 0 for the newest that this build knows
          * @param machine the state machine's versions
-         * @return the versions
          */
         public static SupportedVersions of(int protocolMax, VersionRange machine) {
             return of(protocolMax, machine, machine.newest());
@@ -96,7 +95,6 @@ public record Member(
          * @param machine the state machine's versions
          * @param inUse the version of the state machine's commands in use. A node that is restricted to an older
          *     protocol may have to be downgraded to an older build, so it keeps this version from rising too
-         * @return the versions
          */
         public static SupportedVersions of(int protocolMax, VersionRange machine, int inUse) {
             boolean mayDowngrade = protocolMax != 0 && protocolMax < NEWEST_PROTOCOL;
@@ -135,11 +133,7 @@ public record Member(
                 || votingStatus == VotingStatus.DEMOTED;
     }
 
-    /**
-     * Returns a copy of this member with another voting status.
-     *
-     * @return the member
-     */
+    /** Returns a copy of this member with another voting status. */
     public Member withVotingStatus(VotingStatus votingStatus) {
         return new Member(storeId, nodeId, address, votingStatus, versions);
     }
@@ -149,7 +143,6 @@ public record Member(
      *
      * @param newAddress host:port
      * @param newVersions the versions that the member supports now
-     * @return the member
      */
     public Member at(String newAddress, SupportedVersions newVersions) {
         return new Member(storeId, nodeId, newAddress, votingStatus, newVersions);
@@ -159,7 +152,6 @@ public record Member(
      * Converts the member to its description in the public API.
      *
      * @param appliedIndex the last entry that its state machine has applied, if that is known
-     * @return the description
      */
     public MemberInfo describe(OptionalLong appliedIndex) {
         return new MemberInfo(

@@ -14,11 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MembershipChangePlan(Configuration next, @Nullable RejectionReason refused) {
 
-    /**
-     * Computes the plan for a change, without checking whether the current configuration is committed or joint.
-     *
-     * @return the plan
-     */
+    /** Computes the plan for a change, without checking whether the current configuration is committed or joint. */
     public static MembershipChangePlan of(Configuration current, ConfigurationChange change) {
         if (change.basis() != 0 && change.basis() != current.index()) {
             return refused(current, RejectionReason.CONFIGURATION_CHANGED);

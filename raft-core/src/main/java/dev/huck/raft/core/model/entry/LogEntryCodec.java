@@ -69,11 +69,7 @@ public final class LogEntryCodec {
                         : 1);
     }
 
-    /**
-     * Returns the random seed that the leader gave a log entry.
-     *
-     * @return the seed
-     */
+    /** Returns the random seed that the leader gave a log entry. */
     public static long seed(byte[] payload) {
         return ByteBuffer.wrap(payload).getLong(9);
     }
@@ -82,7 +78,6 @@ public final class LogEntryCodec {
      * Encodes a no-op entry, which has no content.
      *
      * @param stamp the leader's timestamp
-     * @return the payload
      */
     public static byte[] noop(long stamp) {
         return ByteBuffer.allocate(HEADER).put(NOOP).putLong(stamp).putLong(0).array();
@@ -94,7 +89,6 @@ public final class LogEntryCodec {
      * @param stamp the leader's timestamp
      * @param seed the leader's random seed
      * @param commands at least one
-     * @return the payload
      */
     public static byte[] commands(long stamp, long seed, List<Command> commands) {
         return commands(stamp, seed, commands, List.of());
@@ -107,7 +101,6 @@ public final class LogEntryCodec {
      * @param seed the leader's random seed
      * @param commands at least one
      * @param origins the origin of each command, null for a command without one; or an empty list
-     * @return the payload
      */
     public static byte[] commands(
             long stamp, long seed, List<Command> commands, List<? extends @Nullable CommandOrigin> origins) {
@@ -226,7 +219,6 @@ public final class LogEntryCodec {
      * Decodes the commands of an entry, without their session tags; their arguments are slices of the payload.
      *
      * @param payload of type {@link #COMMANDS}
-     * @return the commands
      * @throws IllegalArgumentException when the payload is not one of commands
      */
     public static List<Command> commands(byte[] payload) {
@@ -253,7 +245,6 @@ public final class LogEntryCodec {
      *
      * @param stamp the leader's timestamp
      * @param configuration the configuration; its index is that of the entry
-     * @return the payload
      */
     public static byte[] configuration(long stamp, Configuration configuration) {
         byte[] encoded = ConfigurationCodec.encode(configuration);
@@ -269,7 +260,6 @@ public final class LogEntryCodec {
      * Decodes the configuration in an entry.
      *
      * @param payload of type {@link #CONFIGURATION}
-     * @return the configuration
      */
     public static Configuration configuration(long index, byte[] payload) {
         return ConfigurationCodec.decode(ByteBuffer.wrap(payload, HEADER, payload.length - HEADER))

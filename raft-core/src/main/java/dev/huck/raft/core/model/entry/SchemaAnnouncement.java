@@ -4,8 +4,6 @@ import dev.huck.raft.api.Command;
 
 /**
  * The internal command with which a member announces the {@linkplain dev.huck.raft.api.SchemaAware schema} of its program.
- *
- * @param member the member's store id
  */
 public record SchemaAnnouncement(long member, String schema) {
     public Command encode() {

@@ -40,7 +40,6 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
      * Parses the session tag of a command.
      *
      * @param command one that has a tag
-     * @return the tag
      * @throws CommandException when it is invalid
      */
     public static SessionTag parse(Command command) {

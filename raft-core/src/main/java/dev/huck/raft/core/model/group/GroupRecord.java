@@ -31,7 +31,6 @@ public record GroupRecord(
     /**
      * Where a group should run.
      *
-     * @param nodes the ids of the nodes
      * @param isPinned whether an operator has chosen the nodes, so that rebalancing leaves them alone
      * @param version rises with each change of the nodes; a decision that is based on an older version is ignored
      * @param missing how many more nodes the group gets as they become available; 0 except after a restore or a forced

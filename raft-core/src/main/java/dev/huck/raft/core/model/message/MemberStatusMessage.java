@@ -33,8 +33,6 @@ public sealed interface MemberStatusMessage extends PeerMessage {
      * The status of the node that was polled.
      *
      * @param call the same value in request and reply
-     * @param storeId its store
-     * @param role its role
      * @param statistics the node's statistics, by name; empty if it was only asked for its role
      */
     record StatusReply(long call, long storeId, Role role, Map<String, Long> statistics)

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue in front of an event thread. All items that arrive while the thread is busy are passed to it together, as one
  * batch.
- *
- * @param <T> the items
  */
 public final class BatchingQueue<T> {
     private final EventThread thread;

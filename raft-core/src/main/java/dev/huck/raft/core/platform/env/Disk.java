@@ -15,17 +15,10 @@ public interface Disk {
      *
      * @param folder empty for the node's directory itself; may not exist
      * @return their names, including the folder, in alphabetical order
-     * @throws IOException if it can't be read
      */
     List<String> list(String folder) throws IOException;
 
-    /**
-     * Opens a file for reading and writing. If missing, creates it and its folder, readable only by the owner.
-     *
-     * @param name the file
-     * @return the open file
-     * @throws IOException if it can't be opened
-     */
+    /** Opens a file for reading and writing. If missing, creates it and its folder, readable only by the owner. */
     File open(String name) throws IOException;
 
     /**
@@ -33,16 +26,10 @@ public interface Disk {
      *
      * @param from the old name
      * @param to the new name, in the same folder
-     * @throws IOException if the operation failed
      */
     void rename(String from, String to) throws IOException;
 
-    /**
-     * Deletes a file if it exists.
-     *
-     * @param name the file
-     * @throws IOException if the operation failed
-     */
+    /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
     /**
@@ -66,11 +53,9 @@ public interface Disk {
          * Reads bytes.
          *
          * @param position the offset in the file
-         * @param bytes receives the bytes
          * @param offset where to put the first byte
          * @param length the maximum number of bytes
          * @return the number of bytes read; -1 at the end
-         * @throws IOException if the operation failed
          */
         int read(long position, byte[] bytes, int offset, int length) throws IOException;
 
@@ -78,19 +63,11 @@ public interface Disk {
          * Writes all given bytes.
          *
          * @param position the offset in the file
-         * @param bytes contains the bytes
          * @param offset the first byte to write
-         * @param length the number of bytes
-         * @throws IOException if the operation failed
          */
         void write(long position, byte[] bytes, int offset, int length) throws IOException;
 
-        /**
-         * Shortens the file.
-         *
-         * @param length the new length
-         * @throws IOException if the operation failed
-         */
+        /** Shortens the file. */
         void truncate(long length) throws IOException;
 
         /**

@@ -17,7 +17,6 @@ public record DiskSpace(long used, long free, long total) {
         /**
          * Measures the disk space now, by reading the node's directory.
          *
-         * @return the current values
          * @throws IOException if they can't be determined now
          */
         DiskSpace measure() throws IOException;

@@ -20,7 +20,6 @@ public interface EventThread {
     /**
      * Runs a task on this thread after a delay.
      *
-     * @param delayNanos the delay in nanoseconds
      * @return a handle that cancels the task, unless the task has started
      */
     Timer schedule(long delayNanos, Runnable task);

@@ -41,8 +41,6 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Returns the limits that have no option. In tests, small limits make rare cases common: an append split into
      * several messages, entries that must be read from the log store, a snapshot in many chunks.
-     *
-     * @return the limits
      */
     default ConsensusLimits limits() {
         return ConsensusLimits.DEFAULT;
@@ -72,19 +70,13 @@ public interface NodeEnvironment extends AutoCloseable {
      * Creates an event thread.
      *
      * @param name its name in thread dumps: {@code loop}, {@code log}, {@code machine}, {@code files}
-     * @return the thread
      */
     EventThread newThread(String name);
 
     /** @return the node's directory */
     Disk disk();
 
-    /**
-     * Creates the folder for a state on disk, if it is missing.
-     *
-     * @return the folder
-     * @throws IOException if it can't be created
-     */
+    /** Creates the folder for a state on disk, if it is missing. */
     default Path stateFolder() throws IOException {
         throw new IOException("this environment has no folder for a state on disk");
     }
@@ -99,9 +91,7 @@ public interface NodeEnvironment extends AutoCloseable {
     /**
      * Opens the log store.
      *
-     * @return the store
      * @throws CorruptLogException if it is damaged; nothing is changed
-     * @throws IOException when it can't be opened
      */
     LogStore openLog(Durability durability) throws IOException;
 
@@ -112,7 +102,6 @@ public interface NodeEnvironment extends AutoCloseable {
      *
      * @param again whether this is a repeated failure, so that the log set aside earlier must be kept as well
      * @return the damaged log's new path, for messages
-     * @throws IOException if the operation failed
      */
     String setLogAside(boolean again) throws IOException;
 
@@ -162,7 +151,6 @@ public interface NodeEnvironment extends AutoCloseable {
      * Lists the folders of this node's replicas of other groups.
      *
      * @return the names, in alphabetical order
-     * @throws IOException if they can't be read
      */
     default List<String> replicaFolders() throws IOException {
         return List.of();
@@ -172,17 +160,12 @@ public interface NodeEnvironment extends AutoCloseable {
      * Opens the folder of a replica, and creates it durably if it is missing.
      *
      * @return an environment of which only the disk, the log, the state folder and the random generator are used
-     * @throws IOException if the folder can't be opened
      */
     default NodeEnvironment openReplicaFolder(String folder) throws IOException {
         throw new IOException("this environment has no folders for groups");
     }
 
-    /**
-     * Deletes the folder of a replica, which is not open, with all its content.
-     *
-     * @throws IOException if the operation failed
-     */
+    /** Deletes the folder of a replica, which is not open, with all its content. */
     default void deleteReplicaFolder(String folder) throws IOException {
         throw new IOException("this environment has no folders for groups");
     }
@@ -191,7 +174,6 @@ public interface NodeEnvironment extends AutoCloseable {
      * Renames the folder of a replica, which is not open, so that no start opens it again.
      *
      * @return the folder's new path
-     * @throws IOException if the operation failed
      */
     default String setReplicaFolderAside(String folder) throws IOException {
         throw new IOException("this environment has no folders for groups");

@@ -31,7 +31,6 @@ public final class DirectoryLock implements AutoCloseable {
      * Locks a directory for a node that will run in it.
      *
      * @param directory its real path
-     * @param givenPath the path that the user gave
      * @throws StartFailed if the directory is in use
      */
     static DirectoryLock forNode(Path directory, Path givenPath) {
@@ -53,7 +52,6 @@ public final class DirectoryLock implements AutoCloseable {
      * Locks a directory for reading. Changes no file, so it works on read-only file systems.
      *
      * @param directory its real path
-     * @return the lock
      * @throws StartFailed if the directory is in use
      */
     public static DirectoryLock forReading(Path directory) {

@@ -150,10 +150,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
     /**
      * Lists a folder as {@link Disk#list} does.
      *
-     * @param path the folder
      * @param folder its name within the node's directory
-     * @return the names of its files
-     * @throws IOException if it can't be read
      */
     public static List<String> list(Path path, String folder) throws IOException {
         if (!Files.isDirectory(path)) {
@@ -236,8 +233,6 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
     /**
      * Renames a folder with its content, replacing any folder of the new name. The rename is durable on return.
      *
-     * @param from its name
-     * @param to its new name
      * @throws IOException if it failed; a retry continues
      */
     public void renameFolder(String from, String to) throws IOException {
@@ -250,7 +245,6 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
      * Deletes a folder with its content.
      *
      * @param name its name; it need not exist
-     * @throws IOException if the operation failed
      */
     public void deleteFolder(String name) throws IOException {
         deleteAll(folder(name));

@@ -46,7 +46,6 @@ public final class LogFolder {
     /**
      * Replaces the log. After a crash, either the old or the new one is in place.
      *
-     * @param disk the node's directory
      * @param newFolder folder of the new log, closed and synced
      * @param oldLogName new name of the old log
      * @throws IOException if it failed; the next start finds either the old or the new log

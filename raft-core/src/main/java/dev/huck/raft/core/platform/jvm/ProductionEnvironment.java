@@ -221,11 +221,8 @@ public final class ProductionEnvironment implements NodeEnvironment {
      * Chooses the log store: the store whose log is on disk, else the store named by the option, else the preferred
      * durable store.
      *
-     * @param all all available providers
      * @param named the store named by the option, if any
-     * @return the provider
      * @throws StartFailed if there is none to choose, or the log on disk is not recognised
-     * @throws IOException if the directory can't be read
      */
     static LogStoreProvider chooseLogStore(List<LogStoreProvider> all, Path directory, Optional<String> named)
             throws IOException {
@@ -264,7 +261,6 @@ public final class ProductionEnvironment implements NodeEnvironment {
      *
      * @return its provider; null if the folder is empty or missing
      * @throws StartFailed if the log is not recognised
-     * @throws IOException if the folder can't be read
      */
     public static @Nullable LogStoreProvider logStoreIn(Path directory) throws IOException {
         return isEmpty(directory)

@@ -16,7 +16,6 @@ public final class Slf4jProviderCheck {
      * missed.
      *
      * @param loggers the logger factory that SLF4J has found
-     * @param errors where to print
      */
     public static void check(ILoggerFactory loggers, PrintStream errors) {
         if (loggers instanceof NOPLoggerFactory && WARNED.compareAndSet(false, true)) {

@@ -40,7 +40,6 @@ public final class TaskQueueThread implements EventThread {
     /**
      * Starts the thread.
      *
-     * @param name of the thread
      * @param failed called with anything a task throws, on this thread and before the next task; must stop the node. If
      *     the handler runs out of memory, it is called again until it succeeds or this thread is closed
      */
@@ -112,7 +111,6 @@ public final class TaskQueueThread implements EventThread {
     /**
      * Waits until the thread has ended.
      *
-     * @param timeout how long to wait
      * @return whether it has ended; also true if called on this thread
      * @throws InterruptedException if the waiting thread is interrupted
      */

@@ -27,7 +27,6 @@ public final class BackupFile {
      *
      * @param file the file; stays open
      * @param name its name, for error messages
-     * @return the backup
      * @throws CorruptSnapshotException if it is damaged, or not a snapshot
      * @throws IOException if it is of a newer version of Huck, or can't be read
      */
@@ -114,13 +113,7 @@ public final class BackupFile {
         SnapshotStore.restore(new SnapshotInputStream(file, info.name(), info.length()), target);
     }
 
-    /**
-     * Copies the backup durably into a node's directory, as a snapshot.
-     *
-     * @param to the node's snapshots
-     * @return the copy
-     * @throws IOException if it can't be read or written
-     */
+    /** Copies the backup durably into a node's directory, as a snapshot. */
     public SnapshotInfo copyTo(SnapshotStore to) throws IOException {
         SnapshotStore.ChunkReceipt received = new SnapshotStore.ChunkReceipt(0, null);
         do {

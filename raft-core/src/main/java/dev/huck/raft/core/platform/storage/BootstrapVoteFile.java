@@ -44,7 +44,6 @@ public final class BootstrapVoteFile {
          *
          * @param to the other node's store id
          * @param name the other node's name, for messages
-         * @return the decision
          */
         public static BootstrapVote promise(long to, String name) {
             return new BootstrapVote(to, name, 0, new byte[0]);
@@ -55,7 +54,6 @@ public final class BootstrapVoteFile {
          *
          * @param cluster its id
          * @param first payload of its first entry
-         * @return the decision
          */
         public static BootstrapVote createCluster(long cluster, byte[] first) {
             return new BootstrapVote(0, "", cluster, first);
@@ -72,7 +70,6 @@ public final class BootstrapVoteFile {
     /**
      * Prepares access to the file, without creating it.
      *
-     * @param disk the node's directory
      * @param store the node's store id
      */
     public BootstrapVoteFile(Disk disk, long store) {
@@ -158,8 +155,6 @@ public final class BootstrapVoteFile {
     /**
      * Deletes the file, if there is one. If a crash undoes the deletion, the file is not read again, as the node
      * belongs to a cluster.
-     *
-     * @throws IOException if the operation failed
      */
     public void delete() throws IOException {
         disk.delete(NAME);

@@ -94,7 +94,6 @@ final class IncomingSnapshot {
      * Verifies and syncs the rest of the file.
      *
      * @param name of the file, for error messages
-     * @return its header
      * @throws CorruptSnapshotException if it is damaged or not the announced snapshot
      */
     SnapshotHeader finish(String name) throws IOException {

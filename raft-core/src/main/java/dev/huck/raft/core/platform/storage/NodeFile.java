@@ -93,11 +93,7 @@ public final class NodeFile implements AutoCloseable {
         }
     }
 
-    /**
-     * Renames a node file of which neither copy can be read, before the node gets a new identity.
-     *
-     * @throws IOException if the operation failed
-     */
+    /** Renames a node file of which neither copy can be read, before the node gets a new identity. */
     public static void setAside(Disk disk) throws IOException {
         if (disk.list("").contains(NAME)) {
             disk.rename(NAME, DAMAGED);
@@ -217,7 +213,6 @@ public final class NodeFile implements AutoCloseable {
     /**
      * Replaces the record; both copies are durable on return.
      *
-     * @param changed the new record
      * @throws IOException if the record may not be durable; all later writes are then refused
      */
     public void write(NodeRecord changed) throws IOException {
@@ -256,11 +251,7 @@ public final class NodeFile implements AutoCloseable {
         return disk.open(NAME);
     }
 
-    /**
-     * Closes the file; later writes are refused.
-     *
-     * @throws IOException if the operation failed
-     */
+    /** Closes the file; later writes are refused. */
     @Override
     public void close() throws IOException {
         failed = true;

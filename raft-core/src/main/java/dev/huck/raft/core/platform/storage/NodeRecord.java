@@ -14,7 +14,6 @@ import java.util.function.Consumer;
  * @param nodeId the node's human-readable name
  * @param storeId random id of the directory, which identifies the member; never 0
  * @param address its last advertised host:port
- * @param hardState term and vote
  * @param incarnation the current incarnation of this directory
  * @param heard whether another member has recorded this incarnation: only then does the next start begin a new one
  * @param founded whether the log has ever held an entry, so that an empty log means data loss
@@ -82,21 +81,12 @@ public record NodeRecord(
         }
     }
 
-    /**
-     * Returns a copy with another term and vote.
-     *
-     * @return the record
-     */
+    /** Returns a copy with another term and vote. */
     public NodeRecord withHardState(HardState value) {
         return with(draft -> draft.hardState = value);
     }
 
-    /**
-     * Returns a copy with another cluster id.
-     *
-     * @param value the cluster's id
-     * @return the record
-     */
+    /** Returns a copy with another cluster id. */
     public NodeRecord withCluster(long value) {
         return with(draft -> draft.clusterId = value);
     }
@@ -105,17 +95,12 @@ public record NodeRecord(
      * Returns a copy with another advertised address.
      *
      * @param value host:port
-     * @return the record
      */
     public NodeRecord withAddress(String value) {
         return with(draft -> draft.address = value);
     }
 
-    /**
-     * Returns a copy with a new incarnation, which no other member has recorded yet.
-     *
-     * @return the record
-     */
+    /** Returns a copy with a new incarnation, which no other member has recorded yet. */
     public NodeRecord withIncarnation(DataDirectoryIncarnation value) {
         return with(draft -> {
             draft.incarnation = value;
@@ -123,38 +108,22 @@ public record NodeRecord(
         });
     }
 
-    /**
-     * Returns a copy that notes that another member has recorded the current incarnation.
-     *
-     * @return the record
-     */
+    /** Returns a copy that notes that another member has recorded the current incarnation. */
     public NodeRecord withHeard() {
         return with(draft -> draft.heard = true);
     }
 
-    /**
-     * Returns a copy that says whether the log has ever held an entry.
-     *
-     * @return the record
-     */
+    /** Returns a copy that says whether the log has ever held an entry. */
     public NodeRecord withFounded(boolean value) {
         return with(draft -> draft.founded = value);
     }
 
-    /**
-     * Returns a copy that says whether the last shutdown was clean.
-     *
-     * @return the record
-     */
+    /** Returns a copy that says whether the last shutdown was clean. */
     public NodeRecord withClean(boolean value) {
         return with(draft -> draft.clean = value);
     }
 
-    /**
-     * Returns a copy with the reason why the node is recovering, if it is.
-     *
-     * @return the record
-     */
+    /** Returns a copy with the reason why the node is recovering, if it is. */
     public NodeRecord withLoss(DataLossCause value) {
         return with(draft -> draft.loss = value);
     }
@@ -163,27 +132,17 @@ public record NodeRecord(
      * Returns a copy that says how much of the log is known to be on disk.
      *
      * @param value index of the last such entry, or {@link #ALL}
-     * @return the record
      */
     public NodeRecord withTrusted(long value) {
         return with(draft -> draft.trusted = value);
     }
 
-    /**
-     * Returns a copy with another boot id of the operating system.
-     *
-     * @param value its boot id
-     * @return the record
-     */
+    /** Returns a copy with another boot id of the operating system. */
     public NodeRecord withBootId(String value) {
         return with(draft -> draft.bootId = value);
     }
 
-    /**
-     * Returns a copy with another durability level of the last run.
-     *
-     * @return the record
-     */
+    /** Returns a copy with another durability level of the last run. */
     public NodeRecord withLastDurability(Durability value) {
         return with(draft -> draft.lastDurability = value);
     }
@@ -192,7 +151,6 @@ public record NodeRecord(
      * Returns a copy with other known incarnations of the other nodes.
      *
      * @param value at most {@link #MAX_SEEN}
-     * @return the record
      */
     public NodeRecord withSeen(Map<Long, DataDirectoryIncarnation> value) {
         return with(draft -> draft.seen = value);

@@ -56,10 +56,8 @@ public final class SalvagedTailFile implements AutoCloseable {
         /**
          * Starts writing; an existing salvaged tail stays until {@link #publish}.
          *
-         * @param disk the node's directory
          * @param before the last entry before the cut
          * @param last the log's last entry
-         * @throws IOException if it can't be written
          */
         public Writer(Disk disk, LogPosition before, LogPosition last) throws IOException {
             this.disk = disk;
@@ -76,7 +74,6 @@ public final class SalvagedTailFile implements AutoCloseable {
          * Adds an intact entry.
          *
          * @param entry later than all previous ones
-         * @throws IOException if it can't be written
          */
         public void add(LogEntry entry) throws IOException {
             byte[] record = new byte[Math.toIntExact(length(entry))];
@@ -115,9 +112,7 @@ public final class SalvagedTailFile implements AutoCloseable {
     /**
      * Whether the directory has a salvaged tail.
      *
-     * @param disk the node's directory
      * @return also true if it is damaged
-     * @throws IOException if the directory can't be read
      */
     public static boolean existsIn(Disk disk) throws IOException {
         return disk.list("").contains(NAME);
@@ -126,10 +121,8 @@ public final class SalvagedTailFile implements AutoCloseable {
     /**
      * Opens the existing salvaged tail.
      *
-     * @param disk the node's directory
      * @return the file; null if there is none
      * @throws CorruptSalvagedTailException if it is no longer known where the log ended
-     * @throws IOException if it can't be read
      */
     public static @Nullable SalvagedTailFile open(Disk disk) throws IOException {
         if (!existsIn(disk)) {
@@ -191,7 +184,6 @@ public final class SalvagedTailFile implements AutoCloseable {
      * @param from index of the first
      * @param maxBytes stop after this many bytes; at least one entry
      * @return consecutive entries; empty if the first is missing or has been damaged meanwhile
-     * @throws IOException if it can't be read
      */
     public List<LogEntry> read(long from, long maxBytes) throws IOException {
         List<LogEntry> found = new ArrayList<>();
@@ -251,20 +243,13 @@ public final class SalvagedTailFile implements AutoCloseable {
     /**
      * Deletes the file, once the log is complete again and synced. If a crash undoes the deletion, the next start
      * notices that the file is obsolete.
-     *
-     * @throws IOException if the operation failed
      */
     public void delete() throws IOException {
         close();
         disk.delete(NAME);
     }
 
-    /**
-     * Deletes an existing salvaged tail whose missing entries are no longer needed.
-     *
-     * @param disk the node's directory
-     * @throws IOException if the operation failed
-     */
+    /** Deletes an existing salvaged tail whose missing entries are no longer needed. */
     public static void delete(Disk disk) throws IOException {
         disk.delete(NAME);
         disk.forceFolder("");
@@ -274,9 +259,7 @@ public final class SalvagedTailFile implements AutoCloseable {
      * Renames a damaged salvaged tail instead of deleting it: it may hold the last copy of some entries, which an
      * operator may want to inspect.
      *
-     * @param disk the node's directory
      * @return its new name
-     * @throws IOException if the operation failed
      */
     public static String setAside(Disk disk) throws IOException {
         disk.rename(NAME, DAMAGED);

@@ -82,7 +82,6 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
      *
      * @param encoded the header
      * @param name of its file, for error messages
-     * @return the header
      * @throws IOException if it is invalid
      */
     static SnapshotHeader decode(byte[] encoded, String name) throws IOException {

@@ -64,11 +64,7 @@ final class SnapshotOutputStream extends OutputStream {
         }
     }
 
-    /**
-     * Writes the remaining data and the empty block that ends the file.
-     *
-     * @return the file's length
-     */
+    /** Writes the remaining data and the empty block that ends the file. */
     long finish() throws IOException {
         if (block.position() > LENGTH) {
             writeBlock();

@@ -150,9 +150,7 @@ public final class SnapshotStore implements AutoCloseable {
      * Finds existing snapshots, and deletes files that a crash left unfinished. Checks the header of each file, but not
      * its content: {@link #restore} does that, and so does reading chunks to send.
      *
-     * @param disk the node's directory
      * @param retainCount how many to keep; at least 1
-     * @return the snapshots
      * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
      */
     public static SnapshotStore open(Disk disk, int retainCount) throws IOException {
@@ -162,9 +160,7 @@ public final class SnapshotStore implements AutoCloseable {
     /**
      * Like {@link #open(Disk, int)}, with the clock that measures the progress of loading and receiving.
      *
-     * @param disk the node's directory
      * @param retainCount how many to keep; at least 1
-     * @return the snapshots
      * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
      */
     public static SnapshotStore open(Disk disk, int retainCount, LongSupplier nanoTime) throws IOException {
@@ -322,7 +318,6 @@ public final class SnapshotStore implements AutoCloseable {
      * @param configuration the configuration at that entry
      * @param stamp the replicated time at that entry
      * @param digest the digest of all entries applied up to that entry
-     * @param snapshot the captured state
      * @return the durable snapshot; or the newest existing one, if that is at least as new
      * @throws IOException if it could not be written or synced; nothing is published
      */
@@ -423,7 +418,6 @@ public final class SnapshotStore implements AutoCloseable {
      * @param maxBytes the longest chunk; at least 1
      * @return null if there is no snapshot, or only a marker
      * @throws CorruptSnapshotException if the file is damaged; it is set aside, and a new snapshot should be taken
-     * @throws IOException if reading failed
      */
     public @Nullable SnapshotChunk read(LogPosition wanted, long offset, int maxBytes) throws IOException {
         return read(wanted, offset, maxBytes, Math.max(VERIFIED_BYTES_PER_CHUNK, 2L * maxBytes));
@@ -458,7 +452,6 @@ public final class SnapshotStore implements AutoCloseable {
      *
      * @param from where the part begins
      * @param length its length; nothing after the end of the file
-     * @return the bytes
      * @throws IOException if the file is damaged, was replaced by newer snapshots, or can't be read
      */
     public byte[] read(SnapshotInfo info, long from, int length) throws IOException {
@@ -624,7 +617,6 @@ public final class SnapshotStore implements AutoCloseable {
      * Renames a damaged snapshot, so that the previous snapshot becomes the newest. Only the last damaged file is kept.
      *
      * @param info found to be damaged by {@link #restore}; nothing happens if it no longer exists
-     * @throws IOException if it can't be renamed
      */
     public synchronized void discardBad(SnapshotInfo info) throws IOException {
         if (published.contains(info)) {
@@ -682,11 +674,7 @@ public final class SnapshotStore implements AutoCloseable {
         }
     }
 
-    /**
-     * Deletes a partly received snapshot.
-     *
-     * @throws IOException if closing its file failed
-     */
+    /** Deletes a partly received snapshot. */
     @Override
     public void close() throws IOException {
         dropIncoming();

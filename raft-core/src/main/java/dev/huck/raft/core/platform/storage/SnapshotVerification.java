@@ -19,7 +19,6 @@ public record SnapshotVerification(String name, @Nullable SnapshotInfo info, Str
     /**
      * Verifies every snapshot file that a starting node would find, and changes none of them.
      *
-     * @param disk the node's directory
      * @return the newest first
      * @throws IOException if reading failed, or a file is of a newer version of Huck
      */

@@ -43,11 +43,7 @@ final class BootstrapElection {
      */
     record PromiseToFounder(long to) implements BootstrapStep {}
 
-    /**
-     * Create a cluster with the nodes that have promised to this node.
-     *
-     * @param otherMembers store ids of the other members
-     */
+    /** Create a cluster with the nodes that have promised to this node. */
     record CreateCluster(List<Long> otherMembers) implements BootstrapStep {}
 
     /**
@@ -56,7 +52,6 @@ final class BootstrapElection {
      * @param self the state of the deciding node, which is not a member of a cluster
      * @param expect the number of nodes expected in the new cluster
      * @param others the last known state of each other node
-     * @return the next step
      */
     static BootstrapStep nextStep(NodeState self, int expect, Collection<NodeState> others) {
         if (others.stream().anyMatch(NodeState::isMember)) {

@@ -223,7 +223,6 @@ public final class ClusterBootstrap {
     /**
      * Handles another node's introduction, and answers it if the sender asks for an answer.
      *
-     * @param sender the sender's address
      * @param cluster the sender's cluster id; 0 for none
      */
     public void onIntroduction(BootstrapAnnouncement introduction, String sender, long cluster) {

@@ -21,7 +21,6 @@ final class ByteRateLimiter {
      * Reserves capacity for bytes that are about to be sent.
      *
      * @param now monotonic nanoseconds
-     * @param bytes the number of bytes
      * @return the nanoseconds to wait before sending the bytes
      */
     long reserve(long now, long bytes) {

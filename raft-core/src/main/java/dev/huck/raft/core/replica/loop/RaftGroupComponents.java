@@ -9,8 +9,8 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
@@ -98,7 +98,6 @@ final class RaftGroupComponents {
     /**
      * Wires the components together. None of them runs before {@link RaftEventLoop#start}.
      *
-     * @param loop the event loop that runs the components
      * @param failed receives the error that stops the node; may be called on any thread
      */
     @SuppressWarnings("this-escape")

@@ -92,7 +92,6 @@ public final class MemberStatusPoller {
     /**
      * Asks one member for its metrics.
      *
-     * @param address the member's address
      * @param future completed within a second; with an empty value if the member does not answer
      */
     public void requestReport(

@@ -59,7 +59,6 @@ public record RaftStatusView(
     /**
      * A member's last applied index.
      *
-     * @param member the member's store id
      * @param index the last entry that the member has applied
      */
     record MemberAppliedIndex(long member, long index) {}

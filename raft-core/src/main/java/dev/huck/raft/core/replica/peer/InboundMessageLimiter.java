@@ -64,7 +64,6 @@ public final class InboundMessageLimiter {
     /**
      * Accepts a message if its quota has capacity.
      *
-     * @param message the message from a peer
      * @param frame the size of the message's frame in bytes
      * @param item the object that the event loop will process
      * @return the handle to pass to {@link #take}; null if the message is dropped

@@ -29,7 +29,6 @@ public final class OfflineRecovery implements AutoCloseable {
      * Runs the recovery steps of a start: sets damaged files aside, and records whether entries may have been lost.
      *
      * @param environment gives access to the node's directory
-     * @param file the node file
      * @return the recovery, which holds the log open until it is closed
      * @throws IOException if the recovery failed; the next start or attempt continues it
      */

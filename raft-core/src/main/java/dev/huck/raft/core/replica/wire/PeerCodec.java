@@ -26,7 +26,6 @@ public final class PeerCodec {
     /**
      * Encodes an envelope in the oldest protocol version that can express it.
      *
-     * @return the frame
      * @throws IllegalArgumentException when the entries of an append do not follow each other
      * @throws ArithmeticException when it is longer than 2 GiB
      */

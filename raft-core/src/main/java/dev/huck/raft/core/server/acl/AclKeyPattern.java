@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reads whether matching keys may be read
  * @param writes whether matching keys may be written
- * @param glob the compiled pattern
  */
 record AclKeyPattern(String text, boolean reads, boolean writes, Glob glob) {
 

@@ -15,7 +15,6 @@ public final class AclRuleParser {
      * @param before the user before the change
      * @param rules the rules as a client sent them; a selector may span several elements
      * @param known the command names that rules may use
-     * @return the changed user
      * @throws AclRuleException if a rule can't be applied
      */
     public static AclUser apply(AclUser before, List<String> rules, KnownCommandNames known) throws AclRuleException {

@@ -43,7 +43,6 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
      * Creates or changes a user.
      *
      * @param base the initial rules if the user is not in the table yet; empty for a new user
-     * @param rules the rules to apply
      * @throws AclRuleException if a rule can't be applied
      */
     public AclUserTable set(String name, List<String> base, List<String> rules) throws AclRuleException {
@@ -90,9 +89,6 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
     /**
      * Writes the table to a snapshot. An empty table writes nothing, so that builds without ACL support can read the
      * snapshot.
-     *
-     * @param out the snapshot's output
-     * @throws IOException if writing fails
      */
     public void writeTo(DataOutput out) throws IOException {
         if (users.isEmpty()) {

@@ -300,7 +300,6 @@ public final class BuiltInCommands implements BuiltInCommandTable {
      * differently from an unknown command.
      *
      * @param machine a newly created state machine
-     * @return the names of the shadowed commands
      */
     public List<String> shadowedCommands(Machine machine) {
         CommandCatalog own = new CommandCatalog();

@@ -14,9 +14,7 @@ import java.util.stream.Stream;
  * The syntax of one step of a membership change in {@code RAFT <step> [<step> ...]}.
  *
  * @param word the keyword that begins the step
- * @param help the step's help text
  * @param effect adds the step, with its argument values, to a membership change
- * @param arguments the names of the step's arguments
  */
 record MembershipStepSyntax(
         String word, String help, BiConsumer<MembershipChange.Builder, List<String>> effect, List<String> arguments) {

@@ -36,7 +36,6 @@ final class ClockSkewMonitor {
     /**
      * Compares the wall clock that a member has reported with this node's clock.
      *
-     * @param member the member's store id
      * @param theirs the member's wall clock, in nanoseconds since the epoch
      * @param own this node's wall clock, in nanoseconds since the epoch
      */

@@ -8,8 +8,6 @@ import java.util.function.Predicate;
 /**
  * Holds the leader's replies to forwarded writes that this node prefers to answer itself when it applies them. A held
  * reply is used if this node falls behind, or receives the entry as part of a snapshot. For one thread only.
- *
- * @param <W> a write
  */
 public final class HeldLeaderReplies<W> {
     /** How long a client waits for this node to apply the write before it gets the leader's reply, in nanoseconds. */

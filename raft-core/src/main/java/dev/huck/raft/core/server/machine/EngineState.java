@@ -19,7 +19,6 @@ import java.util.zip.CRC32C;
  * of the configuration (4), the configuration, the client state as in a snapshot, and the CRC32C of all that (4).
  *
  * @param position the last applied entry
- * @param configuration the configuration at that entry
  * @param stamp the replicated time at that entry
  * @param digest the digest of all entries up to that entry
  * @param clients the sessions, users and blocked commands

@@ -312,7 +312,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      *
      * @param base the index after which this node's log starts
      * @return false if neither an earlier snapshot nor the log allows a rebuild; nothing is discarded then
-     * @throws IOException if the disk failed
      */
     public boolean discardSnapshotsFrom(long index, long base) throws IOException {
         DiskStateKeeper disk = machines.disk();
