@@ -10,6 +10,7 @@ import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("SameNameButDifferent") // two releases of one program
 class OrdersUpgradeTest {
     interface Before {
         @Write

@@ -2,7 +2,6 @@ package dev.huck.json;
 
 import dev.huck.json.ServiceSchema.Kind;
 import dev.huck.json.ServiceSchema.Part;
-import dev.huck.json.ServiceSchema.Type;
 import dev.huck.json.ServiceSchema.Write;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -144,8 +143,8 @@ final class SchemaComparison {
     }
 
     private void compareTypes(String what, String keyBefore, String key, boolean isResult) {
-        Type old = before.type(keyBefore);
-        Type type = now.type(key);
+        ServiceSchema.Type old = before.type(keyBefore);
+        ServiceSchema.Type type = now.type(key);
         if (old.kind() != type.kind()
                 || (old.kind() == Kind.SCALAR && !old.name().equals(type.name()))) {
             conflicts.add("The " + what + " has " + type.name() + " in place of " + old.name() + ": keep the type, or "
@@ -168,7 +167,7 @@ final class SchemaComparison {
         }
     }
 
-    private void compareParts(Type old, Type type, boolean isResult) {
+    private void compareParts(ServiceSchema.Type old, ServiceSchema.Type type, boolean isResult) {
         String noun =
                 switch (type.kind()) {
                     case ENUM -> "constant";
@@ -199,7 +198,7 @@ final class SchemaComparison {
         }
     }
 
-    private static List<String> commonNames(Type type, Type other) {
+    private static List<String> commonNames(ServiceSchema.Type type, ServiceSchema.Type other) {
         return type.parts().stream()
                 .map(Part::name)
                 .filter(name -> find(other.parts(), Part::name, name) != null)

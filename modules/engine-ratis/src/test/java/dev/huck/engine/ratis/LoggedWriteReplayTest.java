@@ -92,8 +92,8 @@ class LoggedWriteReplayTest {
     }
 
     /** Has retired "add" in favour of "plus". */
-    private static Supplier<Machine> retiring() {
-        return () -> new Counter(BOTH, (counter, table) -> table.retired("add", arity(1), counter::add)
+    private static Machine retiring() {
+        return new Counter(BOTH, (counter, table) -> table.retired("add", arity(1), counter::add)
                 .write("plus", arity(1), counter::add));
     }
 
@@ -240,7 +240,7 @@ class LoggedWriteReplayTest {
             ProgramCluster.await(() -> filesEndingIn(backups, ".backup").size() == 1);
             cluster.send(0, "add", 2);
 
-            cluster.open(0, retiring(), options -> options.backupDirectory(backups));
+            cluster.open(0, LoggedWriteReplayTest::retiring, options -> options.backupDirectory(backups));
             cluster.awaitVersion(2);
             assertEquals(new Result.Error("ERR the command 'add' is retired"), cluster.send(0, "add", 1));
             ProgramCluster.await(() -> filesEndingIn(backups, ".backup").size() == 2);
