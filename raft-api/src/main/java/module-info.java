@@ -17,6 +17,7 @@ module dev.huck.raft.api {
             dev.huck.raft.core,
             dev.huck.raft.testkit,
             dev.huck.server,
+            dev.huck.service.http,
             dev.huck.transport.redcon;
 
     uses dev.huck.raft.api.spi.DiscoveryProvider;

@@ -67,6 +67,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.LoggedRefusals;
@@ -78,7 +79,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine {
+public final class CloneMachine implements Machine, UnescapedErrors {
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final Database database;
@@ -224,6 +225,12 @@ public final class CloneMachine implements Machine {
     /** Returns the database, for inspection by tests. */
     Database database() {
         return database;
+    }
+
+    /** Redis's clients expect Redis's errors, and a script's own, word for word. */
+    @Override
+    public boolean isSentUnescaped(String error) {
+        return true;
     }
 
     @Override

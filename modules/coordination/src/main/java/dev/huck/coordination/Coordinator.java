@@ -14,7 +14,9 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.LoggedRefusals;
@@ -30,7 +32,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
-public final class Coordinator implements Machine {
+public final class Coordinator implements Machine, RecreationAware, UnescapedErrors {
     /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 
@@ -55,7 +57,7 @@ public final class Coordinator implements Machine {
                         },
                         spec -> spec.flags("admin")
                                 .help(
-                                        "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config."));
+                                        "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config, and in a namespace that is created again."));
         commands = table.build();
     }
 
@@ -77,6 +79,12 @@ public final class Coordinator implements Machine {
     @Override
     public VersionRange versions() {
         return CommandVersions.SUPPORTED;
+    }
+
+    /** A command that gets {@code BUSY} for a limit or during an upgrade has changed nothing, and should be retried. */
+    @Override
+    public boolean isSentUnescaped(String error) {
+        return error.startsWith("BUSY ");
     }
 
     @Override
@@ -162,6 +170,12 @@ public final class Coordinator implements Machine {
     @Override
     public Optional<Command> afterBackup() {
         return Optional.of(Command.of(AFTER_BACKUP));
+    }
+
+    /** As after a restore, clients may have tokens and change numbers of which this state knows nothing. */
+    @Override
+    public Command afterRecreation() {
+        return Command.of(AFTER_BACKUP);
     }
 
     private CoordinatorFeature feature(String name) throws IOException {

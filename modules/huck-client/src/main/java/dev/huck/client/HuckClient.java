@@ -10,19 +10,18 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.internal.Timeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.util.concurrent.EventExecutor;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -120,7 +119,7 @@ public final class HuckClient implements Client {
      * @param arguments a {@code byte[]} is sent unchanged, any other object as text
      * @return the reply, which is never an error
      * @throws dev.huck.raft.api.CommandException if the command failed, for example because it is invalid or does not
-     *     fit the data
+     *     fit the data, or if the group does not exist
      * @throws HuckException.OutcomeUnknown if no reply arrived, and the command may have been executed
      * @throws HuckException.Busy if no node accepted the command in time; the command was not executed
      */
@@ -146,7 +145,7 @@ public final class HuckClient implements Client {
             if (answer.outcome() == Outcome.UNKNOWN) {
                 throw new HuckException.OutcomeUnknown(error.message());
             }
-            if (answer.outcome() == Outcome.REFUSED) {
+            if (answer.outcome() == Outcome.REFUSED && !ReplyClassifier.isMissingGroup(answer)) {
                 throw new HuckException.Busy(error.message());
             }
         }
@@ -199,7 +198,7 @@ public final class HuckClient implements Client {
      * @return the client
      */
     public ExactlyOnceClient exactlyOnce() {
-        return new ExactlyOnceClient(this::connection, timeout);
+        return new ExactlyOnceClient(new SessionConnector(nodes), timeout);
     }
 
     /**
@@ -248,14 +247,13 @@ public final class HuckClient implements Client {
         return as(service, timeout);
     }
 
-    private Client connection(Optional<String> leader) throws IOException {
-        try {
-            return nodes.connect(leader, null, (node, to) -> {})
-                    .toCompletableFuture()
-                    .join();
-        } catch (CompletionException e) {
-            throw new IOException(ConnectFailures.message(e), e);
-        }
+    /**
+     * Returns how long a command may take, including all retries.
+     *
+     * @return the value of {@link Builder#timeout}
+     */
+    public Duration timeout() {
+        return timeout;
     }
 
     private CompletionStage<Answer> submit(PendingRequest request) {
@@ -269,7 +267,7 @@ public final class HuckClient implements Client {
     }
 
     private static long deadline(Duration limit) {
-        return System.nanoTime() + limit.toNanos();
+        return System.nanoTime() + Timeouts.nanos(limit);
     }
 
     /**
@@ -360,7 +358,7 @@ public final class HuckClient implements Client {
         /**
          * Sends all commands to a Raft group, such as a namespace of the coordinator. The client selects the group on
          * each connection, and follows that group's leader. While the group does not exist, commands fail with
-         * {@code NOTFOUND}.
+         * {@code NOTFOUND}. Once a dropped group is created again, commands go to the new group.
          *
          * @param name the group's name; {@link Groups#DEFAULT} by default
          * @return this

@@ -237,17 +237,20 @@ final class HuckClientCommandQueue {
         }
     }
 
-    private void onAnswer(NodeConnection node, PendingRequest request, Answer answer) {
+    private void onAnswer(NodeConnection node, PendingRequest request, Answer received) {
         if (node != connection || request.answer != null) {
             return; // The client has already abandoned this connection and this attempt.
         }
+        // The next connection selects the group again, and finds a new group of that name or fails with NOTFOUND.
+        boolean isDropped = connector.selectsGroup() && ReplyClassifier.isDroppedGroup(received);
+        Answer answer = isDropped ? ReplyClassifier.notExecuted("the group has been dropped") : received;
         lastReplyNanos = System.nanoTime();
         request.answer = answer;
         unansweredCount--;
         database = request.selectedDatabase(answer.result()).orElse(database);
         if (ReplyClassifier.isRetryable(answer)) {
             isDraining = true;
-            shouldDisconnect |= ReplyClassifier.isFromWrongNode(answer);
+            shouldDisconnect |= isDropped || ReplyClassifier.isFromWrongNode(answer);
             leader = ReplyClassifier.leader(answer).or(() -> leader);
             problem = ReplyClassifier.message(answer);
         } else if (answer.outcome() == Outcome.UNKNOWN) {

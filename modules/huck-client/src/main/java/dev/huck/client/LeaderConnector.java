@@ -48,6 +48,11 @@ final class LeaderConnector {
         return connectTimeout;
     }
 
+    /** Whether each new connection selects a group other than the default group. */
+    boolean selectsGroup() {
+        return !group.equals(Groups.DEFAULT);
+    }
+
     /** The categories of the cluster's commands, which are updated with each new connection. */
     CommandCategories categories() {
         return categories;
@@ -118,7 +123,7 @@ final class LeaderConnector {
 
     /** Opens a connection and selects the group. The nodes are fetched first, because a group knows only its own. */
     private CompletionStage<NodeConnection> openInGroup(String address) {
-        if (group.equals(Groups.DEFAULT)) {
+        if (!selectsGroup()) {
             return open(address);
         }
         return open(address).thenCompose(node -> {
@@ -196,7 +201,7 @@ final class LeaderConnector {
             }
         });
         node.send("CLIENT", "MAINT_NOTIFICATIONS", "ON", "moving-endpoint-type", "external-ip");
-        if (group.equals(Groups.DEFAULT)) {
+        if (!selectsGroup()) {
             node.send("RAFTPEERS").thenAccept(this::learnPeers);
         }
         CompletionStage<Result> reads = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read");

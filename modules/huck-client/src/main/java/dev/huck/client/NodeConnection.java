@@ -128,7 +128,7 @@ final class NodeConnection implements Client {
         }
         return wire.async().dispatch(name, new LettuceResultOutput(), words).handle((result, problem) -> {
             if (problem == null) {
-                return ReplyClassifier.answer(result);
+                return Answer.of(result);
             }
             close(); // Makes isOpen() return false at once.
             return ReplyClassifier.unknown("the connection to " + address + " ended before the reply");

@@ -3,19 +3,12 @@ package dev.huck.client;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.ReservedErrors;
 import java.util.Optional;
 
 /** Classifies a node's reply: whether the command was executed, whether to retry it, and which node is the leader. */
 final class ReplyClassifier {
     private ReplyClassifier() {}
-
-    /** Like {@link Answer#of}, and treats the redirects for Redis Cluster and Sentinel clients as refusals. */
-    static Answer answer(Result result) {
-        return switch (code(result)) {
-            case "MOVED", "READONLY" -> refused(result);
-            default -> Answer.of(result);
-        };
-    }
 
     static Answer refused(Result result) {
         return new Answer(result, Outcome.REFUSED);
@@ -46,6 +39,16 @@ final class ReplyClassifier {
         };
     }
 
+    /** Whether the node has refused the command because the group does not exist, or no longer does. */
+    static boolean isMissingGroup(Answer answer) {
+        return answer.outcome() == Outcome.REFUSED && ReservedErrors.isMissingGroup(message(answer));
+    }
+
+    /** Whether the connection is tied to a group that has been dropped. */
+    static boolean isDroppedGroup(Answer answer) {
+        return answer.outcome() == Outcome.REFUSED && ReservedErrors.isDroppedGroup(message(answer));
+    }
+
     static String message(Answer answer) {
         return answer.result() instanceof Result.Error error ? error.message() : "";
     }
@@ -69,10 +72,6 @@ final class ReplyClassifier {
 
     /** Returns the error code, which is the first word of an error reply; empty if the result is not an error. */
     static String code(Result result) {
-        if (!(result instanceof Result.Error error)) {
-            return "";
-        }
-        int space = error.message().indexOf(' ');
-        return space < 0 ? error.message() : error.message().substring(0, space);
+        return result instanceof Result.Error error ? ReservedErrors.code(error.message()) : "";
     }
 }

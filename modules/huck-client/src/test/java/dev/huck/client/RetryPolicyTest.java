@@ -2,6 +2,7 @@ package dev.huck.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
@@ -47,9 +48,9 @@ class RetryPolicyTest {
                     0,
                     isAwaited);
             request.answer = switch (word.charAt(1)) {
-                case '+' -> ReplyClassifier.answer(new Result.Int(1));
+                case '+' -> Answer.of(new Result.Int(1));
                 case '-' -> ReplyClassifier.notExecuted("no leader");
-                case '!' -> ReplyClassifier.answer(new Result.Error("OOM no memory"));
+                case '!' -> Answer.of(new Result.Error("OOM no memory"));
                 default -> ReplyClassifier.unknown("no reply");
             };
             requests.add(request);

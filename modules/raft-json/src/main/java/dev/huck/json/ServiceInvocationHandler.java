@@ -1,16 +1,20 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the calls of a proxy as commands. Default methods that are not commands run in the caller's process. */
 final class ServiceInvocationHandler implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
+    private static final Pattern UNDECLARED_EXCEPTION =
+            Pattern.compile("ERR internal error (at index \\d+|in the read) \\(see the log of the node\\)");
 
     private final Class<?> type;
     private final ServiceInterface service;
@@ -31,15 +35,24 @@ final class ServiceInvocationHandler implements InvocationHandler {
         }
         Command command = remote.toCommand(arguments);
         if (!remote.isAsynchronous()) {
-            return remote.fromResult(pipeline.execute(command, remote.isWrite()));
+            return remote.fromResult(withAdvice(method, pipeline.execute(command, remote.isWrite())));
         }
         return pipeline.submit(command, remote.isWrite()).<@Nullable Object>thenApply(result -> {
             try {
-                return remote.fromResult(result);
+                return remote.fromResult(withAdvice(method, result));
             } catch (Throwable e) {
                 throw new CompletionException(e);
             }
         });
+    }
+
+    /** The caller's side adds the advice, because nodes of all versions compare the reply's text. */
+    private static Result withAdvice(Method method, Result result) {
+        return result instanceof Result.Error error
+                        && UNDECLARED_EXCEPTION.matcher(error.message()).matches()
+                ? new Result.Error(error.message() + ". If " + method.getName()
+                        + " throws an exception for its caller, declare it in the interface's throws clause")
+                : result;
     }
 
     private @Nullable Object invokeLocally(Object proxy, Method method, Object[] arguments) throws Throwable {

@@ -4,9 +4,12 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ExactlyOnceClient;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.ReservedErrors;
+import dev.huck.raft.api.internal.Timeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +32,19 @@ import org.jspecify.annotations.Nullable;
  * are answered. Then all calls without a result are sent again, with their old sequence numbers. A call that is given
  * up can't take effect after a later write, because that write acknowledges its number.
  *
+ * <p>A call fails at its deadline. If its attempt is in flight, the call keeps its place in the queue until that attempt
+ * is answered, and is not sent again.
+ *
  * <p>Thread-safe. Neither the client nor a caller's callback is called while the lock is held.
  */
 final class SessionPipeline {
     private static final int MAX_IN_FLIGHT = 256;
     private static final long MIN_BACKOFF_MILLIS = 5;
     private static final long MAX_BACKOFF_MILLIS = 200;
-    private static final Duration MAX_TIMEOUT = Duration.ofDays(3650);
+
+    /** The timer keeps this object reachable, so it does not run for the whole of a long timeout. */
+    private static final long MAX_TIMER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
 
     private final Client client;
@@ -55,8 +65,13 @@ final class SessionPipeline {
 
     private int inFlight;
     private boolean isOpening;
+    private long openSentAt;
     private @Nullable Answer openAnswer;
     private boolean isPaused;
+    private boolean isTimerSet;
+
+    /** Why the latest attempt failed, for the message of a call that times out; empty after a result. */
+    private String lastFailure = "";
 
     /** Whether a thread is sending. Only one thread does, so that the client gets the commands in order. */
     private boolean isSending;
@@ -75,7 +90,13 @@ final class SessionPipeline {
         /** A write's sequence number in the current session; 0 until the write is sent. */
         long number;
 
+        /** When the latest attempt was sent. */
+        long sentAt;
+
         boolean mayBeExecuted;
+
+        /** Whether the deadline has passed, and the caller has been told. */
+        boolean isExpired;
 
         /** The answer to the latest attempt; null while that attempt is in flight. */
         @Nullable
@@ -93,15 +114,18 @@ final class SessionPipeline {
             throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
         }
         this.client = client;
-        timeoutNanos = (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
+        timeoutNanos = Timeouts.nanos(timeout);
     }
 
-    /** Sends a command. The future fails with a {@link HuckException} if the command gets no result. */
+    /**
+     * Sends a command. If the command gets no result, the future fails with a {@link HuckException}, or with a
+     * {@link CommandException} for a missing group. So no refusal is taken for an error of the service.
+     */
     CompletableFuture<Result> submit(Command command, boolean isWrite) {
         return checked(enqueue(command, isWrite).future);
     }
 
-    /** Sends a command and waits for its result, or throws a {@link HuckException}. */
+    /** Sends a command and waits for its result, or throws the failure that {@link #submit} describes. */
     Result execute(Command command, boolean isWrite) {
         Call call = enqueue(command, isWrite);
         try {
@@ -109,7 +133,7 @@ final class SessionPipeline {
         } catch (ExecutionException e) {
             Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
             failure.fillInStackTrace();
-            throw (HuckException) failure;
+            throw (RuntimeException) failure;
         } catch (InterruptedException e) {
             call.future.cancel(false);
             Thread.currentThread().interrupt();
@@ -118,12 +142,64 @@ final class SessionPipeline {
     }
 
     private Call enqueue(Command command, boolean isWrite) {
-        Call call = new Call(command, isWrite, System.nanoTime() + timeoutNanos);
+        Call call;
         synchronized (this) {
+            // The clock is read under the lock, so that the calls are in the order of their deadlines.
+            call = new Call(command, isWrite, System.nanoTime() + timeoutNanos);
             unsent.add(call);
+            setTimer(timeoutNanos);
         }
         advance();
         return call;
+    }
+
+    private void setTimer(long delayNanos) {
+        if (!isTimerSet) {
+            isTimerSet = true;
+            CompletableFuture.delayedExecutor(Math.min(delayNanos, MAX_TIMER_NANOS), TimeUnit.NANOSECONDS)
+                    .execute(this::onTimer);
+        }
+    }
+
+    private void onTimer() {
+        List<Runnable> completions = new ArrayList<>();
+        synchronized (this) {
+            isTimerSet = false;
+            long now = System.nanoTime();
+            expireSent(now, completions);
+            expireUnsent(now, completions);
+            Stream.concat(sent.stream(), unsent.stream())
+                    .filter(call -> !call.isExpired)
+                    .findFirst()
+                    .ifPresent(next -> setTimer(next.deadline - now));
+        }
+        completions.forEach(Runnable::run);
+    }
+
+    private void expireSent(long now, List<Runnable> completions) {
+        for (Call call : sent) {
+            if (!call.isExpired && now - call.deadline >= 0) {
+                call.mayBeExecuted |= call.isWrite && call.answer == null;
+                expire(call, completions);
+            }
+        }
+    }
+
+    private void expireUnsent(long now, List<Runnable> completions) {
+        for (Call call = unsent.peek(); call != null && now - call.deadline >= 0; call = unsent.peek()) {
+            expire(unsent.remove(), completions);
+            lastCompleted = Math.max(lastCompleted, call.number);
+        }
+    }
+
+    private void expire(Call call, List<Runnable> completions) {
+        Answer answer = call.answer;
+        call.isExpired = true;
+        if (call.isWrite && answer != null && isResult(answer)) {
+            completions.add(() -> call.future.complete(answer.result()));
+        } else {
+            giveUp(call, lastFailure.isEmpty() ? "no reply in time" : lastFailure, completions);
+        }
     }
 
     private CompletableFuture<Result> checked(CompletableFuture<Result> future) {
@@ -155,6 +231,7 @@ final class SessionPipeline {
                 attempts.clear();
                 completeOpening(completions);
                 completeAnswered(completions);
+                expireUnsent(System.nanoTime(), completions);
                 planAttempts(attempts);
                 isSending = !attempts.isEmpty();
             }
@@ -169,19 +246,20 @@ final class SessionPipeline {
             Answer answer = head.answer;
             if (!isResult(answer)) {
                 if (inFlight == 0) {
-                    prepareRetries(answer, completions);
+                    prepareRetries(answer, call.sentAt, completions);
                 }
                 return;
             }
             sent.remove();
             backoffMillis = 0;
+            lastFailure = "";
             lastCompleted = Math.max(lastCompleted, call.number);
             completions.add(() -> call.future.complete(answer.result()));
         }
     }
 
     private static boolean isResult(Answer answer) {
-        return answer.outcome() == Outcome.ANSWERED && !error(answer).startsWith("GAP ");
+        return answer.outcome() == Outcome.ANSWERED;
     }
 
     private static String error(Answer answer) {
@@ -189,8 +267,10 @@ final class SessionPipeline {
     }
 
     /** Moves all calls back into the queue of unsent calls, after the oldest call has failed. */
-    private void prepareRetries(Answer failure, List<Runnable> completions) {
-        boolean isSessionEnded = error(failure).startsWith("NOSESSION ");
+    private void prepareRetries(Answer failure, long sentAt, List<Runnable> completions) {
+        // A session ends with its group, so its id is not sent to a later group of the same name.
+        boolean isSessionEnded =
+                error(failure).startsWith("NOSESSION ") || ReservedErrors.isMissingGroup(error(failure));
         while (!sent.isEmpty()) {
             Call call = sent.removeLast();
             Answer answer = call.answer;
@@ -210,26 +290,29 @@ final class SessionPipeline {
                 return call.answer == null && call.mayBeExecuted && giveUp(call, "the session has ended", completions);
             });
         }
-        backOff(failure, completions);
+        backOff(failure, sentAt, completions);
     }
 
-    /** Gives up the oldest calls if their time is over or a retry is useless, and delays the next attempt. */
-    private void backOff(Answer failure, List<Runnable> completions) {
+    /** Gives up the oldest calls if their callers have left or a retry is useless, and delays the next attempt. */
+    private void backOff(Answer failure, long sentAt, List<Runnable> completions) {
         String reason = error(failure);
         // The client of a leader task is as good as closed once its term has ended.
         boolean isClosed = (reason.startsWith("CLUSTERDOWN the client ") && reason.contains(" is closed"))
                 || reason.startsWith("CLUSTERDOWN this node no longer leads ");
+        boolean isGroupMissing = ReservedErrors.isMissingGroup(reason);
         boolean isHopeless = isClosed || reason.startsWith("OOM ");
-        long now = System.nanoTime();
+        lastFailure = isGroupMissing ? "" : reason;
         for (Call call = unsent.peek(); call != null && call.answer == null; call = unsent.peek()) {
-            if (!isHopeless && now - call.deadline < 0 && !call.future.isDone()) {
+            // The group may have been created for a call that began after the failed attempt.
+            boolean lacksGroup = isGroupMissing && call.deadline - timeoutNanos - sentAt <= 0;
+            if (!isHopeless && !lacksGroup && !call.future.isDone()) {
                 break;
             }
             giveUp(unsent.remove(), reason, completions);
             lastCompleted = Math.max(lastCompleted, call.number);
             isHopeless = isClosed;
         }
-        if (unsent.isEmpty()) {
+        if (unsent.isEmpty() || isGroupMissing) {
             backoffMillis = 0;
             return;
         }
@@ -249,11 +332,14 @@ final class SessionPipeline {
     }
 
     private static boolean giveUp(Call call, String reason, List<Runnable> completions) {
-        HuckException failure = failure(call, call.mayBeExecuted, reason);
+        RuntimeException failure = failure(call, call.mayBeExecuted, reason);
         return completions.add(() -> call.future.completeExceptionally(failure));
     }
 
-    private static HuckException failure(Call call, boolean mayBeExecuted, String reason) {
+    private static RuntimeException failure(Call call, boolean mayBeExecuted, String reason) {
+        if (!mayBeExecuted && ReservedErrors.isMissingGroup(reason)) {
+            return new CommandException(reason);
+        }
         String name = call.command.name();
         return mayBeExecuted
                 ? new HuckException.OutcomeUnknown("UNKNOWN '" + name + "' may have been executed once: " + reason)
@@ -274,12 +360,14 @@ final class SessionPipeline {
             } else if (call.isWrite && session == 0) {
                 if (sent.isEmpty()) {
                     isOpening = true;
+                    openSentAt = System.nanoTime();
                     attempts.add(() -> ask(OPEN, this::onOpenAnswered));
                 }
                 return;
             } else {
                 sent.add(unsent.remove());
                 inFlight++;
+                call.sentAt = System.nanoTime();
                 Command command = call.isWrite ? inSession(call) : call.command;
                 attempts.add(() -> ask(command, answer -> onAnswered(call, answer)));
             }
@@ -342,13 +430,17 @@ final class SessionPipeline {
         isOpening = false;
         if (answer.result() instanceof Result.Int id) {
             session = id.value();
+            lastFailure = "";
             backoffMillis = 0;
         } else if (answer.outcome() == Outcome.ANSWERED) {
             // An error such as NOAUTH is the result of the write that needs the session.
-            Call call = unsent.remove();
-            completions.add(() -> call.future.complete(answer.result()));
+            Call call = unsent.peek();
+            if (call != null && call.isWrite && call.answer == null) {
+                unsent.remove();
+                completions.add(() -> call.future.complete(answer.result()));
+            }
         } else {
-            backOff(answer, completions);
+            backOff(answer, openSentAt, completions);
         }
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
@@ -75,7 +76,7 @@ class SessionPipelineTest {
         return pipeline.submit(Command.of(name), true);
     }
 
-    private static void assertFails(Class<? extends HuckException> expected, CompletableFuture<Result> call) {
+    private static void assertFails(Class<? extends RuntimeException> expected, CompletableFuture<Result> call) {
         assertInstanceOf(
                 expected, assertThrows(CompletionException.class, call::join).getCause());
     }
@@ -127,14 +128,39 @@ class SessionPipelineTest {
 
     @Test
     void timeoutSaysWhetherTheWriteMayBeExecutedAndLaterWritesSkipItsNumber() throws InterruptedException {
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofNanos(1));
-        CompletableFuture<Result> unknown = write("a");
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofMillis(500));
+        assertFails(HuckException.Busy.class, write("unsent"));
         answer("OPEN", 7);
-        answer("DO 7 1 1 a", "UNKNOWN the leader changed");
+
+        CompletableFuture<Result> unknown = write("a");
+        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
         assertFails(HuckException.OutcomeUnknown.class, unknown);
+        assertFails(HuckException.Busy.class, read);
+        answer("DO 7 1 1 a", "UNKNOWN the leader changed");
+        answer("get", 0);
+
+        CompletableFuture<Result> next = write("b");
+        answer("DO 7 2 2 b", 1);
+        assertEquals(1, next.join().asLong());
+        assertTrue(attempts.isEmpty());
+    }
+
+    @Test
+    void writeOfADroppedGroupReachesNeitherTheNewGroupNorASessionThere() throws InterruptedException {
+        CompletableFuture<Result> unknown = write("a");
         CompletableFuture<Result> refused = write("b");
-        answer("DO 7 2 2 b", "CLUSTERDOWN no leader");
-        assertFails(HuckException.Busy.class, refused);
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", "UNKNOWN the replica has stopped");
+        answer("DO 7 2 1 b", "CLUSTERDOWN no leader");
+        answer("DO 7 1 1 a", "NOTFOUND there is no group named 'g': see RAFT GROUP LIST");
+        answer("DO 7 2 1 b", "NOTFOUND there is no group named 'g': see RAFT GROUP LIST");
+        assertFails(HuckException.OutcomeUnknown.class, unknown);
+        assertFails(CommandException.class, refused);
+
+        CompletableFuture<Result> next = write("c");
+        answer("OPEN", 8);
+        answer("DO 8 1 1 c", 1);
+        assertEquals(1, next.join().asLong());
     }
 
     @Test

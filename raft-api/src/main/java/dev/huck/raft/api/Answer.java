@@ -1,5 +1,7 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.ReservedErrors;
+
 /**
  * A reply, together with whether the command was executed. The outcome distinguishes Huck's refusals from the state
  * machine's own errors, regardless of the error text.
@@ -23,23 +25,23 @@ public record Answer(Result result, Outcome outcome) {
     }
 
     /**
-     * Derives the outcome from the error code at the start of the reply. A remote client has no other information, so a
-     * state machine's errors should not start with one of Huck's error codes.
+     * Derives the outcome from a reply as a node sends it over the network. A state machine's error that starts with
+     * one of Huck's error codes arrives with the prefix {@code APPERR}, which this method removes. The results of a
+     * {@link Client} no longer have that prefix, so use {@link Client#ask} to learn their outcome.
      *
      * @param result the reply
      * @return the answer
      */
     public static Answer of(Result result) {
-        return new Answer(result, result instanceof Result.Error error ? outcome(error.message()) : Outcome.ANSWERED);
+        return result instanceof Result.Error error
+                ? new Answer(new Result.Error(ReservedErrors.unescape(error.message())), outcome(error.message()))
+                : new Answer(result, Outcome.ANSWERED);
     }
 
     private static Outcome outcome(String message) {
-        int space = message.indexOf(' ');
-        return switch (space < 0 ? message : message.substring(0, space)) {
-            case "TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "OOM", "LOADING", "MACHINE", "NOSESSION" ->
-                Outcome.REFUSED;
-            case "UNKNOWN" -> Outcome.UNKNOWN;
-            default -> Outcome.ANSWERED;
-        };
+        if (ReservedErrors.isRefusal(message)) {
+            return Outcome.REFUSED;
+        }
+        return ReservedErrors.code(message).equals("UNKNOWN") ? Outcome.UNKNOWN : Outcome.ANSWERED;
     }
 }

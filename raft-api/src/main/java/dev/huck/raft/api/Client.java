@@ -61,9 +61,9 @@ public interface Client extends AutoCloseable {
      * retry.
      *
      * @param command the command
-     * @return a stage that is completed with the answer, and never exceptionally. Clients from {@link Node#client} can
-     *     distinguish a refusal from an error of the state machine, unless the command was forwarded to the leader;
-     *     other clients derive the outcome from the error text ({@link Answer#of})
+     * @return a stage that is completed with the answer, and never exceptionally. Huck's clients
+     *     distinguish a refusal from an error of the state machine, whatever its code. By default, the outcome is derived
+     *     from the error text ({@link Answer#of})
      */
     default CompletionStage<Answer> ask(Command command) {
         return send(command).thenApply(Answer::of);
@@ -95,7 +95,7 @@ public interface Client extends AutoCloseable {
      * Like {@link #as(Class)}, with another timeout.
      *
      * @param service the service's interface
-     * @param timeout how long a call is retried; an attempt that has begun is still awaited
+     * @param timeout how long a call may take, including its retries and the opening of the session
      * @param <T> the service's interface
      * @return the proxy, which works until this client is closed
      */

@@ -1,6 +1,8 @@
 package dev.huck.raft.api;
 
 import dev.huck.raft.api.Answer.Outcome;
+import dev.huck.raft.api.internal.ReservedErrors;
+import dev.huck.raft.api.internal.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Results.</b> As with {@link Client}, errors are returned, not thrown. After the timeout the result is the last
  * refusal ({@code TRY}, {@code CLUSTERDOWN}, {@code BUSY}, …) if no attempt was executed, or {@code UNKNOWN …} if an
  * attempt may have been executed. A command that returned {@code UNKNOWN} never takes effect after a later command of
- * this client, because the client closes that command's session first.
+ * this client, because the client closes that command's session first. {@link #ask} also tells these errors from a state
+ * machine's errors with the same codes.
  *
  * <p><b>Limits.</b> A session ends when it is not used for {@link Options#sessionExpiry}, or when it is evicted because
  * there are too many sessions. Then a command that can't have been executed is sent in a new session; any other command
- * returns {@code UNKNOWN}. With a {@link Client} that knows only the text of a reply ({@link Client#ask}), a state
- * machine error that starts with one of Huck's error codes is mistaken for an error of Huck itself.
+ * returns {@code UNKNOWN}. The same holds if the group is dropped and created again.
  *
  * <p><b>Threading.</b> Thread-safe; concurrent calls are executed one after the other. Methods block, so do not call
  * them on a node's threads; with a client of that node, they throw {@link IllegalStateException} there.
@@ -37,6 +39,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
     private static final long MIN_BACKOFF_MILLIS = 5;
     private static final long MAX_BACKOFF_MILLIS = 200;
     private static final Answer NO_REPLY = new Answer(new Result.Error("UNKNOWN no reply"), Outcome.UNKNOWN);
+    private static final Answer NOT_SENT = new Answer(
+            new Result.Error("BUSY another command of this client is in progress; this command was not executed"),
+            Outcome.REFUSED);
 
     private final ReentrantLock sendLock = new ReentrantLock();
     private final Nodes nodes;
@@ -64,6 +69,19 @@ public final class ExactlyOnceClient implements AutoCloseable {
          * @throws IOException if connecting fails; the client calls this method again after a pause
          */
         Client connect(Optional<String> leader) throws IOException;
+
+        /**
+         * Connects to a node in a limited time. Override it if connecting may be slow, because the default ignores the
+         * limit, and a command may then take longer than its timeout.
+         *
+         * @param leader as for {@link #connect(Optional)}
+         * @param limit what is left of the command's timeout
+         * @return the connection
+         * @throws IOException if connecting fails or takes too long
+         */
+        default Client connect(Optional<String> leader, Duration limit) throws IOException {
+            return connect(leader);
+        }
     }
 
     /**
@@ -79,7 +97,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * Creates a client with the given timeout. The session is opened with the first command.
      *
      * @param nodes connects to the cluster's nodes
-     * @param timeout how long to retry a command
+     * @param timeout how long a command may take, including its retries and the wait for other threads' commands
      */
     public ExactlyOnceClient(Nodes nodes, Duration timeout) {
         this.nodes = nodes;
@@ -104,9 +122,27 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * @return the result
      */
     public Result send(Command command) {
-        sendLock.lock();
+        return ask(command).result();
+    }
+
+    /**
+     * Like {@link #send(Command)}, but also reports whether the command was executed.
+     *
+     * @param command the command
+     * @return the answer
+     */
+    public Answer ask(Command command) {
+        long deadline = System.nanoTime() + Timeouts.nanos(timeout);
         try {
-            return new RetryLoop(System.nanoTime() + timeout.toNanos()).send(command);
+            if (!sendLock.tryLock() && !sendLock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                return NOT_SENT;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return NOT_SENT;
+        }
+        try {
+            return new RetryLoop(deadline).send(command);
         } finally {
             sendLock.unlock();
         }
@@ -146,14 +182,15 @@ public final class ExactlyOnceClient implements AutoCloseable {
         private boolean unknown;
 
         private boolean interrupted;
+        private boolean isGroupMissing;
 
         RetryLoop(long deadline) {
             this.deadline = deadline;
         }
 
-        Result send(Command command) {
+        Answer send(Command command) {
             Command tagged = null;
-            while (!interrupted && System.nanoTime() - deadline < 0) {
+            while (!interrupted && !isGroupMissing && System.nanoTime() - deadline < 0) {
                 if (session == 0) {
                     // A session is opened only before the first attempt, or if no attempt can have been executed.
                     tagged = null;
@@ -168,7 +205,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
                 if (answer.outcome() == Outcome.UNKNOWN) {
                     unknown = true;
                 } else if (answer.outcome() == Outcome.ANSWERED) {
-                    return answer.result();
+                    return answer;
                 } else if (isSessionEnded(answer)) {
                     session = 0;
                     if (unknown) {
@@ -177,15 +214,15 @@ public final class ExactlyOnceClient implements AutoCloseable {
                 }
             }
             if (!unknown) {
-                return refusal;
+                return new Answer(refusal, Outcome.REFUSED);
             }
             sessionToClose = session;
             session = 0;
-            return unknown("no reply in time");
+            return unknown(isGroupMissing ? "the group has been dropped" : "no reply in time");
         }
 
-        private Result unknown(String why) {
-            return new Result.Error("UNKNOWN " + why + ": the command may have been executed once");
+        private Answer unknown(String why) {
+            return Answer.of(new Result.Error("UNKNOWN " + why + ": the command may have been executed once"));
         }
 
         private Command tagged(Command command) {
@@ -205,16 +242,25 @@ public final class ExactlyOnceClient implements AutoCloseable {
 
         private void open() {
             if (sessionToClose != 0) {
-                Answer closed = attempt(Command.of("RAFT", "SESSION", "CLOSE", sessionToClose));
-                if (closed.result() instanceof Result.Int) {
+                if (changeSession(Command.of("RAFT", "SESSION", "CLOSE", sessionToClose)) instanceof Result.Int) {
                     sessionToClose = 0;
                 }
                 return;
             }
-            if (attempt(Command.of("RAFT", "SESSION", "OPEN")).result() instanceof Result.Int opened) {
+            if (changeSession(Command.of("RAFT", "SESSION", "OPEN")) instanceof Result.Int opened) {
                 session = opened.value();
                 sequenceNumber = 0;
             }
+        }
+
+        /** An error such as {@code NOAUTH} is the reason for which the caller's command is not executed. */
+        private Result changeSession(Command command) {
+            Answer answer = attempt(command);
+            if (answer.outcome() == Outcome.ANSWERED && answer.result() instanceof Result.Error error) {
+                refusal = error;
+                pause();
+            }
+            return answer.result();
         }
 
         /** Makes one attempt on one node, followed by a short pause if the attempt failed. */
@@ -222,13 +268,17 @@ public final class ExactlyOnceClient implements AutoCloseable {
             Client open = client;
             try {
                 if (open == null) {
-                    open = nodes.connect(leader);
+                    open = nodes.connect(leader, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
                     client = open;
                     leader = Optional.empty();
                 }
             } catch (IOException | RuntimeException e) {
+                String reason = String.valueOf(e.getMessage());
+                isGroupMissing = ReservedErrors.isMissingGroup(reason);
                 refusal = new Result.Error(
-                        "CLUSTERDOWN no node could be reached; the command was not executed: " + e.getMessage());
+                        isGroupMissing
+                                ? reason
+                                : "CLUSTERDOWN no node could be reached; the command was not executed: " + reason);
                 leader = Optional.empty();
                 pause();
                 return new Answer(refusal, Outcome.REFUSED);
@@ -271,6 +321,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
 
         private boolean redirected(Result.Error error) {
             refusal = error;
+            // After a drop, the next connection may find a new group of the same name.
+            isGroupMissing =
+                    ReservedErrors.isMissingGroup(error.message()) && !ReservedErrors.isDroppedGroup(error.message());
             boolean named =
                     error.message().startsWith("TRY ") || error.message().startsWith("MOVED ");
             String address = named ? error.message().substring(error.message().lastIndexOf(' ') + 1) : "";
@@ -285,7 +338,8 @@ public final class ExactlyOnceClient implements AutoCloseable {
 
         private void pause() {
             try {
-                Thread.sleep(pause);
+                TimeUnit.NANOSECONDS.sleep(
+                        Math.min(TimeUnit.MILLISECONDS.toNanos(pause), deadline - System.nanoTime()));
             } catch (InterruptedException e) {
                 interrupted = true;
                 Thread.currentThread().interrupt();

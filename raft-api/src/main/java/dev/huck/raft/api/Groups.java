@@ -97,8 +97,8 @@ public interface Groups {
     GroupPlacement placement();
 
     /**
-     * Opens a client of a group, whether or not this node has a replica. While the group does not exist, and after it has
-     * been dropped, commands fail with {@code NOTFOUND}.
+     * Opens a client of a group, whether or not this node has a replica. While the group does not exist, commands fail
+     * with {@code NOTFOUND}. Once a dropped group is created again, commands go to the new group.
      *
      * @param name the group
      * @return the client
@@ -107,7 +107,8 @@ public interface Groups {
 
     /**
      * Subscribes a listener to a pub/sub channel of a group, whether or not this node has a replica.
-     * {@link MessageListener#missed} is called whenever the subscription begins, also after an interruption.
+     * {@link MessageListener#missed} is called whenever the subscription begins, also after an interruption, and
+     * in a new group of the same name.
      *
      * @param name the group
      * @param channel the channel

@@ -68,8 +68,10 @@ final class TreeChangeFilter {
     }
 
     /** Whether the history has every selected change, although changes of other paths may have left it. */
-    boolean isCoveredBy(TreeStore tree) {
-        return path == null ? tree.keepsChanges(after, TreePath.ROOT, true) : tree.keepsChanges(after, path, isSubtree);
+    boolean isCoveredBy(TreeStore tree, long position) {
+        return path == null
+                ? tree.keepsChanges(position, TreePath.ROOT, true)
+                : tree.keepsChanges(position, path, isSubtree);
     }
 
     boolean matches(TreeChangeEvent event) {

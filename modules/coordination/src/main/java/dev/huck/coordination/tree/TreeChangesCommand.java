@@ -61,11 +61,11 @@ final class TreeChangesCommand {
 
     private void run(ReadContext context, Command command, Reply reply) {
         TreeChangeFilter filter = TreeChangeFilter.ofChanges(command);
-        long after = filter.after();
+        long after = tree.position(filter.after());
         long newest = tree.state().newest();
         TreeChangeHistory window = tree.history();
         long oldest = newest - window.size() + 1;
-        if (!filter.isCoveredBy(tree)) {
+        if (!filter.isCoveredBy(tree, after)) {
             throw new CommandException("GONE the changes after " + after + " are no longer kept; the oldest is "
                     + oldest + ". Read the nodes, then the changes after their index");
         }

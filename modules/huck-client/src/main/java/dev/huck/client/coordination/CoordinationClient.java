@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.Timeouts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public final class CoordinationClient {
      * @param ttl how long the session outlives a dead program: whole seconds, from 5 to 3,600
      * @param listener receives each change of the state, in order, on a thread of its own. It may block and throw
      * @return the session
-     * @throws HuckException if the login fails, or no node answers within the client's timeout
+     * @throws HuckException if the login fails, the namespace does not exist, or no node answers within the client's timeout
      */
     public CoordinationSession openSession(String label, Duration ttl, Consumer<SessionState> listener) {
         Objects.requireNonNull(listener, "listener");
@@ -55,19 +56,25 @@ public final class CoordinationClient {
         }
         // Each attempt opens a new session, and an unused one expires. With a fixed id, a delayed copy of the command
         // could reopen an expired session, whose renewals would then succeed although its locks are gone.
+        Command open = Command.of("SESSION", "OPEN", "TTL", ttl.toSeconds(), "LABEL", label);
+        long deadline = System.nanoTime() + Timeouts.nanos(client.timeout());
         for (int attempt = 1; ; attempt++) {
             long sent = System.nanoTime();
             try {
-                String id = client.call("SESSION", "OPEN", "TTL", ttl.toSeconds(), "LABEL", label)
-                        .asString();
+                String id = client.call(Duration.ofNanos(deadline - sent), open).asString();
                 CoordinationSession session =
                         new CoordinationSession(client, id, new SessionLease(ttl, sent, System::nanoTime));
                 session.start(listener);
                 return session;
             } catch (HuckException.OutcomeUnknown e) {
-                if (attempt == MAX_OPEN_ATTEMPTS) {
+                if (attempt == MAX_OPEN_ATTEMPTS || System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
+            } catch (CommandException e) {
+                // A loop that opens a new session after losing one must outlive the drop of its namespace.
+                throw CoordinatorReplies.isMissingNamespace(e)
+                        ? new HuckException.Busy(String.valueOf(e.getMessage()))
+                        : e;
             }
         }
     }
@@ -84,7 +91,8 @@ public final class CoordinationClient {
     }
 
     /**
-     * Waits until an election has a leader with a larger token than the given one, also while nodes fail.
+     * Waits until an election has a leader with a larger token than the given one, also while nodes fail, or the
+     * namespace is dropped and created again.
      *
      * @param path the election's path
      * @param afterToken the token of the last known leader, or 0 for any leader
@@ -95,12 +103,14 @@ public final class CoordinationClient {
     public ElectionLeader awaitLeader(String path, long afterToken) throws InterruptedException {
         // With WAIT, the command of an interrupted caller soon frees its connection.
         Command observe = Command.of("ELECTION", "OBSERVE", path, afterToken, "WAIT", 4);
-        while (true) {
+        // A namespace that is missing from the start, and has given the caller no token, is probably misspelt.
+        for (boolean hasExisted = afterToken > 0; ; hasExisted = true) {
             Result reply = CoordinatorReplies.await(client.ask(Duration.ofSeconds(10), observe))
                     .result();
             if (client.isClosed()) {
                 throw new HuckException.Stopped("the client is closed");
-            } else if (CoordinatorReplies.isTemporaryError(reply)) {
+            } else if (CoordinatorReplies.isTemporaryError(reply)
+                    || (hasExisted && CoordinatorReplies.isMissingNamespace(reply))) {
                 Thread.sleep(CoordinatorReplies.RETRY_DELAY_MILLIS);
             } else if (!(reply instanceof Result.Nil)) {
                 return toLeader(reply);

@@ -175,7 +175,7 @@ public final class CoordinationSession implements AutoCloseable {
             reply = once.send("BLOB", "PUT", path, value, "SESSION", id);
         }
         if (reply instanceof Result.Error error) {
-            if (CoordinatorReplies.errorCode(error).equals("ENDED")) {
+            if (CoordinatorReplies.isSessionLost(error)) {
                 lease.end(SessionState.LOST);
             }
             lease.requireNotEnded();

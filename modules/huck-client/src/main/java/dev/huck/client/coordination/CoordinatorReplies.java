@@ -1,6 +1,8 @@
 package dev.huck.client.coordination;
 
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.ReservedErrors;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +20,23 @@ final class CoordinatorReplies {
 
     /** Returns the first word of an error; empty for other replies. */
     static String errorCode(Result reply) {
-        return reply instanceof Result.Error error ? error.message().split(" ", 2)[0] : "";
+        return reply instanceof Result.Error error ? ReservedErrors.code(error.message()) : "";
+    }
+
+    /** Whether the namespace does not exist, or no longer does. The coordinator's own {@code NOTFOUND} is about a path. */
+    static boolean isMissingNamespace(Result reply) {
+        return reply instanceof Result.Error error && ReservedErrors.isMissingGroup(error.message());
+    }
+
+    /** Like {@link #isMissingNamespace(Result)}, for a reply that was thrown. */
+    static boolean isMissingNamespace(Throwable failure) {
+        return failure instanceof CommandException
+                && ReservedErrors.isMissingGroup(String.valueOf(failure.getMessage()));
+    }
+
+    /** Whether a session's command has found that the session has ended, by itself or with its namespace. */
+    static boolean isSessionLost(Result reply) {
+        return errorCode(reply).equals("ENDED") || isMissingNamespace(reply);
     }
 
     /** Whether a command was refused for the moment, or its outcome is unknown. */

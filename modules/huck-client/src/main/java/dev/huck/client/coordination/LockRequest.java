@@ -108,7 +108,7 @@ final class LockRequest {
         CoordinatorReplies.await(CompletableFuture.anyOf(answer, lease.ended()));
         lease.requireNotEnded();
         Result reply = answer.join().result();
-        if (CoordinatorReplies.errorCode(reply).equals("ENDED")) {
+        if (CoordinatorReplies.isSessionLost(reply)) {
             lease.end(SessionState.LOST);
             lease.requireNotEnded();
         }

@@ -49,7 +49,7 @@ final class SessionConnection {
                 .thenApply(reply -> {
                     if (CoordinatorReplies.isTemporaryError(reply)) {
                         discard(connection);
-                    } else if (CoordinatorReplies.errorCode(reply).equals("ENDED")) {
+                    } else if (CoordinatorReplies.isSessionLost(reply)) {
                         lease.end(SessionState.LOST);
                     } else {
                         prefer(connection);
@@ -60,6 +60,9 @@ final class SessionConnection {
 
     private Result asError(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause != null && CoordinatorReplies.isMissingNamespace(cause)) {
+            return new Result.Error(String.valueOf(cause.getMessage()));
+        }
         if (cause instanceof HuckException.Stopped) {
             lease.end(SessionState.LOST); // Nothing can renew the session after its client was closed.
         }
@@ -87,7 +90,9 @@ final class SessionConnection {
     void release(Command command) {
         sendUntilAnswered(command)
                 .thenAccept(reply -> {
-                    if (reply instanceof Result.Error error && !CoordinatorReplies.isTemporaryError(reply)) {
+                    if (reply instanceof Result.Error error
+                            && !CoordinatorReplies.isTemporaryError(reply)
+                            && !CoordinatorReplies.isMissingNamespace(reply)) {
                         LOG.warn("{} failed, so the session must end first: {}", command, error.message());
                     }
                 })

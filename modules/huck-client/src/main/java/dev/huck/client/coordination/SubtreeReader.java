@@ -69,6 +69,7 @@ final class SubtreeReader {
         while (true) {
             Result page = CoordinatorReplies.await(read(list));
             List<Result> pairs = CoordinatorReplies.errorCode(page).equals("NOTFOUND")
+                            && !CoordinatorReplies.isMissingNamespace(page)
                     ? List.of()
                     : CoordinatorReplies.elements(page);
             List<String> paths = IntStream.range(0, pairs.size() / 2)

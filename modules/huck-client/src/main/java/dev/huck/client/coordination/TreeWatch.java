@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports the values at and below a path, and then each change once and in order, also while nodes fail. If the watch
- * falls behind the changes that the cluster keeps, it reads the values again and reports the differences.
+ * falls behind the changes that the cluster keeps, it reads the values again and reports the differences. When the
+ * namespace is dropped, the watch reports its keys as deleted, and goes on in a new namespace of that name.
  */
 public final class TreeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TreeWatch.class);
@@ -82,6 +83,10 @@ public final class TreeWatch implements AutoCloseable {
                 awaitAndReportChanges();
                 lastError = "";
             } catch (CommandException e) {
+                if (CoordinatorReplies.isMissingNamespace(e)) {
+                    isPositionGone = true;
+                    reportIfAny(replaceValues(new TreeMap<>()));
+                }
                 if (!lastError.equals(e.getMessage()) && !isClosed && !client.isClosed()) {
                     lastError = String.valueOf(e.getMessage());
                     LOG.warn("The watch of {} cannot read changes, and keeps trying: {}", path, lastError);

@@ -3,6 +3,7 @@ package dev.huck.service.http;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.ReservedErrors;
 
 /** Converts a node's error replies to HTTP responses. */
 final class ErrorResponses {
@@ -22,15 +23,15 @@ final class ErrorResponses {
     }
 
     private static int status(Outcome outcome, String text) {
-        int space = text.indexOf(' ');
-        return switch (space < 0 ? text : text.substring(0, space)) {
+        return switch (ReservedErrors.code(text)) {
             case "NOAUTH", "WRONGPASS" -> 401;
             case "NOPERM" -> 403;
-            case "TRY", "MOVED", "READONLY" -> 421; // Another node is the leader, and this node does not forward.
+            // Another node is the leader, and this node does not forward.
+            case "TRY", "MOVED", "READONLY" -> outcome == Outcome.REFUSED ? 421 : 400;
             case "NOREPLY" -> 500; // The command was executed, but its reply is lost.
             default ->
                 switch (outcome) {
-                    case REFUSED -> 503;
+                    case REFUSED -> ReservedErrors.isMissingGroup(text) ? 404 : 503;
                     case UNKNOWN -> 504;
                     case ANSWERED -> text.startsWith("ERR internal error") ? 500 : 400;
                 };

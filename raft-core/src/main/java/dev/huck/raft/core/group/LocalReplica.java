@@ -251,7 +251,7 @@ final class LocalReplica {
             return;
         }
         RunningReplica replica = started.replica();
-        leader = new GroupLeaderAgent(directory, replica.context().cluster(), replica.runner(), supervisor::wake);
+        leader = new GroupLeaderAgent(directory, replica.context(), replica.runner(), supervisor::wake);
         supervisor.registry().add(started.identity(), replica);
         supervisor.listener().opened(started.identity(), replica, () -> isServing);
         directory.onThread(replica.stopped()).whenComplete((done, failure) -> stopped(started, failure));

@@ -41,6 +41,25 @@ public final class TreeStore implements SessionKeys {
         return history;
     }
 
+    /**
+     * Returns the position that a client's number stands for. The number 0 is the empty tree before the first change,
+     * also in a namespace whose numbers do not begin at 1.
+     */
+    public long position(long after) {
+        long start = state.newest() - history.size();
+        return after == 0 && start > 0 && hasWholeHistory() ? start : after;
+    }
+
+    /** Whether the history accounts for every item, and is long enough for every version of the root. */
+    private boolean hasWholeHistory() {
+        long created = history.events().stream()
+                .mapToLong(event -> (event.after() == null ? 0 : 1) - (event.before() == null ? 0 : 1))
+                .sum();
+        return created == state.items()
+                && state.root().version() - TreeNode.EMPTY_ROOT.version() <= history.size()
+                && history.evicted().start() == state.newest() - history.size();
+    }
+
     /** Whether the history has all changes after the given one at a path, and optionally below it. */
     public boolean keepsChanges(long after, TreePath path, boolean isSubtree) {
         EvictedChangeIndex evicted = history.evicted();
@@ -93,7 +112,8 @@ public final class TreeStore implements SessionKeys {
     }
 
     /**
-     * Clears the change history and raises the change number in a cluster that was restored from a backup. Clients must
+     * Clears the change history and raises the change number in a cluster that was restored from a backup, or
+     * in a namespace that was created again. Clients must
      * not resume after a change of the old cluster, because they would miss the changes made here.
      *
      * @param micros the time in microseconds since the epoch, which exceeds any count of changes

@@ -1,7 +1,10 @@
 package dev.huck.raft.core.engine.reply;
 
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.api.UnescapedErrors;
+import dev.huck.raft.api.internal.ReservedErrors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +69,13 @@ public final class ApplicationErrors {
                 + ": the command was dropped and changed nothing (see the log of the node)";
     }
 
+    /** Returns a state machine's error as it is sent, so that no node or client takes it for one of Huck's. */
+    public static String escaped(Machine machine, String error) {
+        return machine instanceof UnescapedErrors errors && errors.isSentUnescaped(error)
+                ? error
+                : ReservedErrors.escape(error);
+    }
+
     /** Whether the exception was caused by the client's command, and not by a bug in the code that ran the command. */
     private static boolean isClientError(Throwable thrown) {
         return thrown instanceof CommandException || thrown instanceof MissingArgumentException;
@@ -80,7 +90,12 @@ public final class ApplicationErrors {
     private static void log(String what, Throwable thrown) {
         long seen = SEEN.incrementAndGet();
         if (seen <= MAX_FULLY_LOGGED || seen % 1_000 == 0) {
-            LOG.error("{} failed (fault {} of application code in this process)", what, seen, thrown);
+            LOG.error(
+                    "{} failed (fault {} of application code in this process). If the exception is meant for the caller,"
+                            + " declare it in the typed service's method, or throw a CommandException instead",
+                    what,
+                    seen,
+                    thrown);
         }
     }
 }

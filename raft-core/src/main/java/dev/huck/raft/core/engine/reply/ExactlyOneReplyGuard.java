@@ -1,5 +1,6 @@
 package dev.huck.raft.core.engine.reply;
 
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,12 @@ public final class ExactlyOneReplyGuard implements Reply {
     private boolean wasDelivered;
     private @Nullable String lastError;
 
+    /** The state machine that writes the reply; null if the node writes it. */
+    private @Nullable Machine author;
+
+    /** Whether a part of the reply is written, so that an error would be nested in it. */
+    private boolean hasContent;
+
     /**
      * Creates a guard for the replies of replicated commands.
      *
@@ -105,6 +112,8 @@ public final class ExactlyOneReplyGuard implements Reply {
         sink = to;
         isRead = false;
         lastError = null;
+        author = null;
+        hasContent = false;
         missingElements = 1;
         hash = 0;
         settled = false;
@@ -122,6 +131,16 @@ public final class ExactlyOneReplyGuard implements Reply {
                 sinkFailure = e;
             }
         }
+    }
+
+    /**
+     * Says who writes the reply that has begun. A state machine's error is {@linkplain ApplicationErrors#escaped
+     * escaped} for the receiver, but hashed as it was written, because released nodes compare that hash.
+     *
+     * @param machine null for the node, which is the default
+     */
+    public void writtenBy(@Nullable Machine machine) {
+        author = machine;
     }
 
     /** Whether the last reply is or contains an error. */
@@ -227,6 +246,7 @@ public final class ExactlyOneReplyGuard implements Reply {
     /** Discards the part of the reply that was already written. */
     public void discard() {
         missingElements = 1;
+        hasContent = false;
         replied = 0;
         if (!settled) {
             hash = 0;
@@ -298,7 +318,13 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** Calls a function to write a reply. An exception in the function becomes an error reply. */
     public void run(ReplySink to, Consumer<? super Reply> respond, Object what) {
+        run(to, null, respond, what);
+    }
+
+    /** Like {@link #run(ReplySink, Consumer, Object)}, with the argument of {@link #writtenBy}. */
+    public void run(ReplySink to, @Nullable Machine machine, Consumer<? super Reply> respond, Object what) {
         begin(to);
+        writtenBy(machine);
         try {
             respond.accept(this);
         } catch (Throwable e) {
@@ -331,7 +357,8 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     @Override
     public void error(String message) {
-        error(message, to -> to.failure(message));
+        Machine machine = hasContent ? null : author;
+        error(message, to -> to.failure(machine == null ? message : ApplicationErrors.escaped(machine, message)));
     }
 
     /** An error has the same result hash whether it was thrown or written. */
@@ -491,6 +518,7 @@ public final class ExactlyOneReplyGuard implements Reply {
             return;
         }
         missingElements += elements - 1;
+        hasContent = true;
         try {
             call.accept(to);
         } catch (RuntimeException e) {

@@ -37,8 +37,8 @@ public final class ReplyResultCollector implements ReplySink {
         at = 0;
         while (at < written.size()) {
             boolean failure = written.get(at) instanceof StateMachineError;
-            Result result = next();
-            results.add(failure ? new Answer(result, Answer.Outcome.ANSWERED) : Answer.of(result));
+            Answer answer = Answer.of(next());
+            results.add(failure ? new Answer(answer.result(), Answer.Outcome.ANSWERED) : answer);
         }
         written.clear();
         bytes.clear();

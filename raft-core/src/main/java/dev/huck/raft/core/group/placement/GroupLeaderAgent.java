@@ -1,13 +1,19 @@
 package dev.huck.raft.core.group.placement;
 
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.RecreationAware;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +30,7 @@ public final class GroupLeaderAgent {
     private static final int STABLE_ELECTION_TIMEOUTS = 25;
 
     private final DirectoryClient directory;
+    private final SharedConnectionContext context;
     private final ClusterAdmin cluster;
     private final StateMachineRunner runner;
     private final BackgroundStep membership;
@@ -38,13 +45,17 @@ public final class GroupLeaderAgent {
     /** Whether the candidate was chosen while this node led, and has kept up since, so that it has not just returned. */
     private boolean isCandidateSteady;
 
+    private boolean hasRunRecreationCommand;
+
     private long earlierCommitIndex;
     private long earlierCommitAt;
 
     /** @param wake asks for another call of {@link #reconcile} */
-    public GroupLeaderAgent(DirectoryClient directory, ClusterAdmin cluster, StateMachineRunner runner, Runnable wake) {
+    public GroupLeaderAgent(
+            DirectoryClient directory, SharedConnectionContext context, StateMachineRunner runner, Runnable wake) {
         this.directory = directory;
-        this.cluster = cluster;
+        this.context = context;
+        this.cluster = context.cluster();
         this.runner = runner;
         this.membership = new BackgroundStep(directory, wake);
         this.report = new BackgroundStep(directory, wake);
@@ -113,12 +124,33 @@ public final class GroupLeaderAgent {
                             && memberStates(status).equals(memberStates(before));
                     List<MembershipPlanner.Step> steps =
                             group == null || !isUnchanged ? List.of() : plan(group, status);
+                    // Only the steps make a group ready, so the command precedes those of all clients.
+                    if (group != null
+                            && !steps.isEmpty()
+                            && !group.isReady()
+                            && !hasRunRecreationCommand
+                            && context.machine() instanceof RecreationAware machine
+                            && latest.mayBeRecreated(group)) {
+                        return runRecreationCommand(machine.afterRecreation(), status.term());
+                    }
                     // A step that keeps failing, such as inviting a node that is down, must not hold up the others.
                     return group == null || steps.isEmpty()
                             ? CompletableFuture.completedFuture(true)
                             : take(steps.get((int) (membership.attempts() % steps.size())), group, status)
                                     .thenApply(done -> true);
                 }));
+    }
+
+    private CompletionStage<Boolean> runRecreationCommand(Command command, long term) {
+        LocalClient client = LocalClient.fenced(context, runner, term);
+        return directory.onThread(client.ask(command)).thenApply(answer -> {
+            client.close();
+            if (answer.result() instanceof Result.Error error) {
+                throw new HuckException.Rejected(error.message());
+            }
+            hasRunRecreationCommand = true;
+            return true;
+        });
     }
 
     private static List<String> memberStates(NodeStatus status) {

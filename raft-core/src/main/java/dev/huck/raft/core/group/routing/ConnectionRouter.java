@@ -80,7 +80,7 @@ public final class ConnectionRouter implements ClientChannels {
         this.shards = new ShardRouter(shardRoutes);
         output.touch(home);
         if (!group.equals(Groups.DEFAULT)) {
-            inOrder(() -> use(group, GroupRoute.UNRESOLVED));
+            inOrder(() -> use(GroupRoute.toName(context, group)));
         }
     }
 
@@ -192,17 +192,18 @@ public final class ConnectionRouter implements ClientChannels {
             request.onAnswer().accept(reply);
             if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
                 GroupRecord found = context.locator().directory().group(group);
-                use(group, found == null ? GroupRoute.UNRESOLVED : found.id());
+                use(new GroupRoute(context, group, found == null ? GroupRoute.UNRESOLVED : found.id()));
             }
             gate.open();
         }));
     }
 
-    private void use(String group, long id) {
+    private void use(GroupRoute route) {
+        String group = route.name();
         session.onGroupSelected(group);
         routes.forEach(GroupRoute::closeWhenIdle);
         routes.removeIf(GroupRoute::isIdle);
-        selected = group.equals(Groups.DEFAULT) ? homeRoute : new GroupRoute(context, group, id);
+        selected = group.equals(Groups.DEFAULT) ? homeRoute : route;
         if (!selected.equals(homeRoute)) {
             routes.add(selected);
             GroupRoute previous = latestRoutes.put(group, selected);
@@ -286,7 +287,7 @@ public final class ConnectionRouter implements ClientChannels {
         listens = false;
         RoutedCommand request = RoutedCommand.tracking(settings, context.now());
         inOrder(() -> {
-            use(Groups.DEFAULT, 0);
+            use(homeRoute);
             shards.reset(request);
             shards.track(request);
         });

@@ -51,6 +51,9 @@ final class GroupRoute {
     /** The number of the shard that the group is; -1 if the client has selected the group by its name. */
     private int shard = -1;
 
+    /** Whether the route goes on to a later group of the same name, when its group has been dropped. */
+    private boolean followsName;
+
     private @Nullable Machine prototype;
     private @Nullable Link link;
     /** The client's previous route to this group, until that route has answered all its commands. */
@@ -78,6 +81,13 @@ final class GroupRoute {
     static GroupRoute toShard(RouteContext context, int shard) {
         GroupRoute route = new GroupRoute(context, ShardTable.groupOf(shard), UNRESOLVED);
         route.shard = shard;
+        return route;
+    }
+
+    /** Returns a route to whichever group has the name, for an in-process client, which can't connect again. */
+    static GroupRoute toName(RouteContext context, String name) {
+        GroupRoute route = new GroupRoute(context, name, UNRESOLVED);
+        route.followsName = true;
         return route;
     }
 
@@ -258,10 +268,20 @@ final class GroupRoute {
             return null;
         }
         GroupRecord group = context.locator().directory().group(name, id);
-        if (group == null) {
-            failHeld("NOTFOUND the group '" + name + "' has been dropped; nothing was done");
+        if (group != null) {
+            return group;
         }
-        return group;
+        // A transaction or a subscription must not be continued in another group.
+        if (!followsName || hasState) {
+            failHeld("NOTFOUND the group '" + name + "' has been dropped; nothing was done");
+        } else if (link == null || link.sent.isEmpty()) {
+            disconnect();
+            id = UNRESOLVED;
+            seenIndex = 0;
+            refused.clear();
+            resolve();
+        }
+        return null;
     }
 
     private void resolve() {

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,19 @@ public record GroupDirectory(
     public @Nullable GroupRecord group(String name, long id) {
         GroupRecord group = groups.get(name);
         return group != null && group.id() == id ? group : null;
+    }
+
+    /**
+     * Whether an earlier group may have had this group's name. The directory keeps no names of dropped groups, but a
+     * dropped group leaves a gap among the lower numbers, as does a removed replica.
+     */
+    public boolean mayBeRecreated(GroupRecord group) {
+        long listed = groups.values().stream()
+                .flatMapToLong(each -> LongStream.concat(
+                        LongStream.of(each.id()), each.replicas().stream().mapToLong(ReplicaRecord::number)))
+                .filter(number -> number < group.id())
+                .count();
+        return listed < group.id() - 1;
     }
 
     /** Returns how many groups should have a replica on each node; nodes without any are missing. */

@@ -276,6 +276,7 @@ final class ReadExecutor {
             throw new AssertionError("a read without a command");
         }
         guard.beginRead(sink);
+        guard.writtenBy(state.machine());
         try {
             if (read.epoch != state.epoch()) {
                 // The read's functions belong to a discarded state machine instance, and would read its outdated state.

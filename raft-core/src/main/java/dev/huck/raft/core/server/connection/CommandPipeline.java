@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.connection;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
@@ -216,8 +217,8 @@ final class CommandPipeline {
     }
 
     /** Queues a reply that any thread may write, after the replies to earlier commands. */
-    void answer(Consumer<? super Reply> respond, Command command) {
-        Consumer<ReplySink> write = sink -> replies.guard().run(sink, respond, command);
+    void answer(@Nullable Machine author, Consumer<? super Reply> respond, Command command) {
+        Consumer<ReplySink> write = sink -> replies.guard().run(sink, author, respond, command);
         if (isIdle()) {
             answerNow(write);
         } else {

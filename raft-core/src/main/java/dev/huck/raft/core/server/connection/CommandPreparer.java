@@ -141,7 +141,7 @@ public final class CommandPreparer {
                     LOG.error("a command of {} could not be prepared", outer, e);
                 }
                 String message = e instanceof CommandException refusal
-                        ? ApplicationErrors.message(refusal)
+                        ? ApplicationErrors.escaped(context.machine(), ApplicationErrors.message(refusal))
                         : "ERR the command could not be prepared (see the log of the node); nothing was done";
                 reply.complete(to -> to.error(message));
                 return;

@@ -184,7 +184,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
             }
             return context.commands().submit(this, translation.apply(command));
         } catch (RuntimeException e) {
-            error(ApplicationErrors.inRouting(command, e));
+            error(ApplicationErrors.escaped(context.machine(), ApplicationErrors.inRouting(command, e)));
             return true;
         }
     }
@@ -202,7 +202,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                 return true;
             }
         } catch (CommandException e) {
-            error(ApplicationErrors.message(e));
+            error(ApplicationErrors.escaped(context.machine(), ApplicationErrors.message(e)));
             return true;
         }
         return lookup.isBuiltIn() && context.commands().submit(this, command);
@@ -332,7 +332,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Queues a reply that any thread may write, after the replies to earlier commands. */
     public void answer(Consumer<? super Reply> respond, Command command) {
-        pipeline.answer(respond, command);
+        pipeline.answer(null, respond, command);
     }
 
     /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */

@@ -129,7 +129,7 @@ final class MachineCommandQueuer {
             context.machine().command(routing, command);
         } catch (Throwable e) {
             String message = UnsupportedRedisCommands.explain(command, ApplicationErrors.inRouting(command, e));
-            pipeline.error(message, sink -> sink.failure(message));
+            pipeline.error(message, sink -> sink.failure(ApplicationErrors.escaped(context.machine(), message)));
             return;
         }
         switch (routing.call()) {
@@ -150,7 +150,7 @@ final class MachineCommandQueuer {
                     pipeline.countAs(null); // A queued command counts when it runs.
                 }
                 Consumer<Reply> respond = routing.reply();
-                pipeline.answer(respond == null ? Reply::nil : respond, command);
+                pipeline.answer(context.machine(), respond == null ? Reply::nil : respond, command);
             }
             case NONE ->
                 pipeline.error(ApplicationErrors.inRouting(

@@ -63,6 +63,7 @@ public final class CommittedCommandRunner {
             @Nullable ReplySink sink)
             throws StateMachineFault {
         guard.begin(sink);
+        guard.writtenBy(call.tag() == null && call.isEngineCommand() ? null : state.machine());
         try {
             if (call.tag() == null && !call.isEngineCommand()) {
                 context.allowBlocking(state.allSupportBlocking());
@@ -82,7 +83,8 @@ public final class CommittedCommandRunner {
         }
         if (context.isBlocked() && !state.blockedCommands().add(context.toBlockedCommand(call.command()))) {
             context.allowBlocking(false);
-            guard.replace("BUSY too many commands wait for others; nothing was done, try again");
+            guard.discard();
+            guard.refuse("BUSY too many commands wait for others; nothing was done, try again");
         }
         return end(call.command(), context, guard);
     }
@@ -125,6 +127,7 @@ public final class CommittedCommandRunner {
             @Nullable ReplySink sink)
             throws StateMachineFault {
         guard.begin(sink);
+        guard.writtenBy(state.machine());
         context.moveToRetry(blocked);
         context.allowBlocking(mayBlock);
         try {

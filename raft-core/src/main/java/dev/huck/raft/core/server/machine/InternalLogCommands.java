@@ -225,6 +225,9 @@ public final class InternalLogCommands {
             byte[] bytes = record(command, state, context);
             state.sessions().storeReply(tag, recorded.isLastReplaced() ? null : bytes, bounds);
             reply.setResult(recording);
+            if (recorded.isLastReplaced()) {
+                reply.writtenBy(null);
+            }
             ReplyCodec.replay(bytes, reply);
         } else if (verdict instanceof RepeatReply repeat) {
             reply.hashAlikeInBothStyles();

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.internal.ReservedErrors;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -184,7 +185,11 @@ public final class UserCommandSimClient extends ReconnectingClient {
                 history.unanswered(asked.command, asked.called);
                 refused = true;
             } else {
-                history.answered(asked.command, asked.called, world.now(), text);
+                history.answered(
+                        asked.command,
+                        asked.called,
+                        world.now(),
+                        reply.isError() ? ReservedErrors.unescape(text) : text);
                 answeredCount++;
                 finished |= isFinishing;
             }

@@ -16,6 +16,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
  */
-public final class DeterminismCheckingMachine implements Machine {
+public final class DeterminismCheckingMachine implements Machine, UnescapedErrors {
     private final String nodeName;
     private final Machine machine;
     private final Supplier<? extends Machine> fresh;
@@ -90,6 +91,11 @@ public final class DeterminismCheckingMachine implements Machine {
         } catch (RuntimeException e) {
             throw reportIfUnexpected(command, e);
         }
+    }
+
+    @Override
+    public boolean isSentUnescaped(String error) {
+        return machine instanceof UnescapedErrors errors && errors.isSentUnescaped(error);
     }
 
     /** Reports an unexpected exception of the state machine as a violation, and returns the exception. */
