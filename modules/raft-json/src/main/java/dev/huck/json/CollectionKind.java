@@ -177,6 +177,7 @@ record CollectionKind(String name, @Nullable String comparator) {
      * so equal elements leave it in the same order.
      *
      * @return false if the collection can't be changed
+     * @throws IllegalArgumentException if the collection does not take all of the content
      */
     @SuppressWarnings("unchecked") // both collections belong to the same place in the state
     static boolean refill(Object collection, Object content) {
@@ -184,16 +185,26 @@ record CollectionKind(String name, @Nullable String comparator) {
             if (collection instanceof Map<?, ?> map && content instanceof Map<?, ?> entries) {
                 map.clear();
                 ((Map<Object, Object>) map).putAll(entries);
+                requireSize(map, entries.size());
                 return true;
             }
             if (collection instanceof Collection<?> target && content instanceof Collection<?> elements) {
                 target.clear();
                 ((Collection<Object>) target).addAll(elements);
+                requireSize(target, elements.size());
                 return true;
             }
             return false;
         } catch (UnsupportedOperationException e) {
             return false;
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} if a collection or map has lost some of the elements that were saved. */
+    static void requireSize(Object collection, int saved) {
+        int size = collection instanceof Map<?, ?> map ? map.size() : ((Collection<?>) collection).size();
+        if (size < saved) {
+            throw new IllegalArgumentException("only " + size + " of its " + saved + " elements would remain");
         }
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.huck.raft.api.Formerly;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -22,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 final class JsonRestoreCollectionPreserver {
     private record InitialCollection(AnnotatedMember field, Object collection) {}
 
+    private record PostponedRefill(Object collection, Object content) {}
+
     private final Object owner;
     private final Map<String, InitialCollection> byField = new LinkedHashMap<>();
-    private final List<Runnable> postponedRefills = new ArrayList<>();
+    private final List<PostponedRefill> postponedRefills = new ArrayList<>();
 
     /** Remembers the collections in an object's fields. */
     JsonRestoreCollectionPreserver(JsonMapper json, Object owner) {
@@ -61,19 +64,31 @@ final class JsonRestoreCollectionPreserver {
     }
 
     /**
+     * Whether a view of a sorted collection stays one. It does if a field's initializer has created it, and no command
+     * has replaced it or a collection of which it may be a view, because a restore refills them all.
+     */
+    boolean keepsView(Object view) {
+        return byField.values().stream().anyMatch(initial -> initial.collection() == view)
+                && byField.values().stream()
+                        .filter(initial -> initial.collection() == view
+                                || CollectionKind.isSorted(initial.collection().getClass()))
+                        .allMatch(initial -> initial.field().getValue(owner) == initial.collection());
+    }
+
+    /**
      * Refills an initial collection, and returns the value for its field. A collection with a comparator is refilled by
      * {@link #finish}, because the comparator may read other fields.
      */
     Object refill(Object initial, Object content) {
         if (CollectionKind.comparatorOf(initial) != null) {
-            postponedRefills.add(() -> CollectionKind.refill(initial, content));
+            postponedRefills.add(new PostponedRefill(initial, content));
             return initial;
         }
         return CollectionKind.refill(initial, content) ? initial : content;
     }
 
     /** Completes a restore. This also refills the fields that the application's own deserializers have read. */
-    void finish(Map<String, RestoreHint> hints) {
+    void finish(Map<String, RestoreHint> hints) throws IOException {
         byField.forEach((name, initial) -> {
             Object restored = initial.field().getValue(owner);
             boolean hasHint = hints.containsKey("/" + name)
@@ -83,7 +98,25 @@ final class JsonRestoreCollectionPreserver {
                 initial.field().setValue(owner, refill(initial.collection(), restored));
             }
         });
-        postponedRefills.forEach(Runnable::run);
-        postponedRefills.clear();
+        try {
+            for (PostponedRefill postponed : postponedRefills) {
+                run(postponed);
+            }
+        } finally {
+            postponedRefills.clear();
+        }
+    }
+
+    private void run(PostponedRefill refill) throws IOException {
+        try {
+            CollectionKind.refill(refill.collection(), refill.content());
+        } catch (IllegalArgumentException e) {
+            String field = byField.entrySet().stream()
+                    .filter(initial -> initial.getValue().collection() == refill.collection())
+                    .findFirst()
+                    .orElseThrow()
+                    .getKey();
+            throw StateErrors.doesNotFit(owner.getClass(), field, String.valueOf(e.getMessage()), e);
+        }
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -100,15 +101,24 @@ final class JsonRoundTripCheck {
             return;
         }
         if (type.isJavaLangObject()) {
-            throw notReadable(field, "declare the class of what it contains, not Object");
+            throw notReadable(field, "declare the class of what it contains, not Object; " + StateErrors.IF_NOT_DATA);
         }
         if (SealedTypeIntrospector.addsTypeIds(json, type)) {
             checkImplementations(type, field);
             return;
         }
-        JsonDeserializer<?> reader = unwrap(context.findRootValueDeserializer(type));
+        if (type.isTypeOrSubTypeOf(RestoreListener.class)) {
+            throw notReadable(
+                    field,
+                    "only the state's own class can be a RestoreListener: let that class rebuild the"
+                            + " transient fields of " + type.getRawClass().getSimpleName());
+        }
+        JsonDeserializer<?> reader = findReader(type, field);
         if (reader instanceof AbstractDeserializer) {
-            throw notReadable(field, type.getRawClass().getSimpleName() + " is abstract: declare a class, or seal it");
+            throw notReadable(
+                    field,
+                    type.getRawClass().getSimpleName() + " is abstract: declare a class, or seal it; "
+                            + StateErrors.IF_NOT_DATA);
         }
         if (type.getContentType() != null) {
             check(type.getContentType(), field);
@@ -117,9 +127,24 @@ final class JsonRoundTripCheck {
                 throw notReadable(
                         field,
                         type.getRawClass().getSimpleName()
-                                + " needs a constructor without parameters, which may be private, or make it a record");
+                                + " needs a constructor without parameters, which may be private, or make it a record; "
+                                + StateErrors.IF_NOT_DATA);
             }
             checkFields(type);
+        }
+    }
+
+    private JsonDeserializer<?> findReader(JavaType type, String field) throws JsonMappingException {
+        try {
+            return unwrap(context.findRootValueDeserializer(type));
+        } catch (InvalidDefinitionException e) {
+            // The JDK's classes are closed to reflection. The class may be that of an element or of a nested field.
+            if (e.getType() != null
+                    && ObjectTraits.isFromJdk(e.getType().getRawClass())
+                    && !e.getType().isContainerType()) {
+                throw notReadable(field, StateErrors.unsupported(e.getType().getRawClass()));
+            }
+            throw e;
         }
     }
 

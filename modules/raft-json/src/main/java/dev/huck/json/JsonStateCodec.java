@@ -45,7 +45,7 @@ final class JsonStateCodec {
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .addModules(new JavaTimeModule(), new Jdk8Module(), new RecordKeyModule(), SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
-            .addModules(new RestoreHintModule(), new DeterministicOrderModule())
+            .addModules(new RestoreHintModule(), new DeterministicOrderModule(), new LosslessReadModule())
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
@@ -83,7 +83,7 @@ final class JsonStateCodec {
         try {
             written = ObjectIndex.write(JSON, state, state.getClass());
         } catch (JsonMappingException e) {
-            throw JsonTrialRestore.unwritable(state, e);
+            throw StateErrors.unwritable(state, e);
         }
         Map<String, RestoreHint> hints = new JsonTrialRestore(JSON, state, written, initialCollections).run();
         if (hints.isEmpty()) {
@@ -102,9 +102,25 @@ final class JsonStateCodec {
             in.nextToken();
             hints = in.skipChildren().nextToken() == null ? Map.of() : JSON.readValue(in, HINTS);
         }
-        JSON.readerForUpdating(state)
-                .withAttribute(RestoreContext.class, RestoreContext.restore(hints, initialCollections))
-                .readValue(json);
+        FinalSettings settings = new FinalSettings(
+                state,
+                JsonRoundTripCheck.fields(JSON, JSON.constructType(state.getClass()))
+                        .values());
+        try {
+            JSON.readerForUpdating(state)
+                    .withAttribute(RestoreContext.class, RestoreContext.restore(hints, initialCollections))
+                    .readValue(json);
+        } catch (JsonMappingException e) {
+            throw StateErrors.unreadable(e);
+        }
         initialCollections.finish(hints);
+        settings.warnIfReplaced();
+        if (state instanceof RestoreListener listener) {
+            try {
+                listener.afterRestore();
+            } catch (RuntimeException e) {
+                throw new IOException(state.getClass().getSimpleName() + ".afterRestore has failed: " + e, e);
+            }
+        }
     }
 }

@@ -2,7 +2,6 @@ package dev.huck.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -54,6 +53,7 @@ final class JsonTrialRestore {
      */
     Map<String, RestoreHint> run() throws IOException {
         checkViews();
+        checkRanges();
         JavaType type = json.constructType(state.getClass());
         Map<String, AnnotatedMember> fields = JsonRoundTripCheck.fields(json, type);
         for (Map.Entry<String, FieldCopy> copy : readFields(type).entrySet()) {
@@ -79,6 +79,25 @@ final class JsonTrialRestore {
                         pointer.split("/", 3)[1],
                         pointer,
                         "a view of another collection would become a copy: create the view where it is used");
+            }
+        }
+    }
+
+    private void checkRanges() throws IOException {
+        RangeViewDetector ranges = new RangeViewDetector(written.objects().values());
+        for (Map.Entry<String, Object> object : written.objects().entrySet()) {
+            String pointer = object.getKey();
+            String why = null;
+            if (ranges.isSharedSubList(object.getValue())) {
+                why = "a subList that may be a view of another list would become a copy: keep"
+                        + " new ArrayList<>(list.subList(from, to)), or create the view where it is used";
+            } else if (ranges.isSortedView(object.getValue())
+                    && !trial.initialCollections.keepsView(object.getValue())) {
+                why = "a view of a sorted collection would become a copy without bounds: keep a copy, such as"
+                        + " new TreeMap<>(map.headMap(key)), or create the view where it is used";
+            }
+            if (why != null && !written.isInConstant(pointer, state.getClass())) {
+                throw refusal(pointer.split("/", 3)[1], pointer, why);
             }
         }
     }
@@ -216,21 +235,5 @@ final class JsonTrialRestore {
     private IOException refusal(String field, String pointer, String why) {
         return JsonRoundTripCheck.notReadable(
                 state.getClass().getSimpleName() + "." + field, why + " (at " + pointer + ")");
-    }
-
-    /** Adds the field's name to a failure to write a state. */
-    static IOException unwritable(Object state, JsonMappingException failure) {
-        if (failure.getPath().isEmpty()) {
-            return failure;
-        }
-        boolean endless = failure.getCause() instanceof StreamConstraintsException
-                || failure.getCause() instanceof StackOverflowError;
-        return new IOException(
-                "the field " + state.getClass().getSimpleName() + "."
-                        + failure.getPath().get(0).getFieldName() + " can't be saved: "
-                        + (endless
-                                ? "its objects form a cycle or are nested too deeply: refer to an object by its key"
-                                : failure.getOriginalMessage()),
-                failure.getCause());
     }
 }

@@ -24,7 +24,7 @@ public final class Machines {
      *
      * <p>Parameters and results are primitives, {@code String}, {@code UUID}, {@code BigInteger}, {@code BigDecimal},
      * the values of {@code java.time}, enums, and records, arrays, {@code List}, {@code Set}, {@code Collection},
-     * {@code Map} and {@code Optional} of these. The implementation gets time, random numbers and messages from
+     * {@code Map} and {@code Optional} of these. The implementation gets time, random numbers, messages and timers from
      * {@link CallContext}. Mark later additions with {@link dev.huck.raft.api.Since}. Compile with {@code -parameters},
      * so that help and errors name the parameters.
      *
@@ -37,9 +37,15 @@ public final class Machines {
      * @param <T> the interface
      * @return the state machine
      * @throws HuckException.StartFailed if a method or the state can't be supported; the message names the method or
-     *     field
+     *     field. Also if another state machine has this implementation; a {@code DiskState} is refused only when a
+     *     second state machine opens it
      */
     public static <T> Machine of(Class<T> service, T implementation) {
+        if (implementation instanceof DiskState && implementation instanceof RestoreListener) {
+            throw new HuckException.StartFailed(
+                    "ERR a DiskState can't be a RestoreListener: rebuild its fields in open, rollback, clear and restore",
+                    null);
+        }
         ServiceInterface methods;
         try {
             methods = ServiceInterface.served(service, implementation instanceof DiskState);
@@ -63,8 +69,9 @@ public final class Machines {
      * Machines.json(new Tickets(), commands -> commands.write("ticket", (state, context, command) -> ++state.last));
      * }</pre>
      *
-     * <p>All fields of the state that are not {@code transient} are saved, including private fields. On the module
-     * path, open the state's package to {@code com.fasterxml.jackson.databind}. A restore keeps shared objects,
+     * <p>All fields of the state that are not {@code transient} are saved, including private and final fields; a
+     * {@link RestoreListener} rebuilds the others. On the module path,
+     * open the state's package to {@code com.fasterxml.jackson.databind}. A restore keeps shared objects,
      * subclasses, sealed types, records as keys, and the kinds and comparators of collections. What it can't keep, such
      * as a cycle, is refused with the field's name: here if the initial state has it, and otherwise by each snapshot,
      * so that the node keeps its log. A
@@ -77,7 +84,8 @@ public final class Machines {
      * @param declare declares the commands
      * @param <S> the state's class
      * @return the state machine
-     * @throws HuckException.StartFailed if the state can't be written as JSON and read back
+     * @throws HuckException.StartFailed if the state can't be written as JSON and read back, or if another state
+     *     machine has this object
      */
     public static <S> Machine json(S state, Consumer<Commands<S>> declare) {
         Commands<S> commands = new Commands<>(state);

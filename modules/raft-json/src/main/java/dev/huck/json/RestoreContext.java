@@ -18,6 +18,12 @@ final class RestoreContext {
     private final IdentityHashMap<Object, String> firstPointers = new IdentityHashMap<>();
     private final Map<String, Object> restored = new HashMap<>();
 
+    /**
+     * For each place that shares its object with a field that this program has dropped: the place in that field. The
+     * object is then read from its second place, but with the hints of the first.
+     */
+    private final Map<String, String> droppedOrigins = new HashMap<>();
+
     private RestoreContext(
             Map<String, RestoreHint> hints,
             JsonRestoreCollectionPreserver initialCollections,
@@ -51,7 +57,25 @@ final class RestoreContext {
     }
 
     RestoreHint hint(String pointer) {
-        return hints.getOrDefault(pointer, RestoreHint.NONE);
+        return hints.getOrDefault(origin(pointer), RestoreHint.NONE);
+    }
+
+    /** Whether the object at a place was first written in a field that this program has dropped. */
+    boolean isSharedWithDroppedField(String pointer) {
+        return droppedOrigins.containsKey(pointer);
+    }
+
+    /** Returns the pointer under which the hints know the object at a place. */
+    private String origin(String pointer) {
+        for (int end = pointer.length();
+                end > 0 && !droppedOrigins.isEmpty();
+                end = pointer.lastIndexOf('/', end - 1)) {
+            String enclosing = droppedOrigins.get(pointer.substring(0, end));
+            if (enclosing != null) {
+                return enclosing + pointer.substring(end);
+            }
+        }
+        return pointer;
     }
 
     /** Returns the object for a place if it has already been read at another place, or else null. */
@@ -67,12 +91,19 @@ final class RestoreContext {
             }
         }
         String first = hint(pointer).sameAs();
-        return first == null ? null : restored.get(first);
+        if (first == null) {
+            String origin = origin(pointer);
+            return origin.equals(pointer) ? null : restored.get(origin);
+        }
+        if (!isTrial() && !restored.containsKey(first)) {
+            droppedOrigins.put(pointer, first);
+        }
+        return restored.get(first);
     }
 
     void remember(String pointer, Object value) {
         if (needsPointers()) {
-            restored.put(pointer, value);
+            restored.put(origin(pointer), value);
         }
     }
 }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an object as its {@link RestoreHint} says. In a trial, it first derives that hint from the original object. */
@@ -161,6 +162,12 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
             }
         }
         RestoreHint hint = restore.hint(pointer);
+        if (initial == null && restore.isSharedWithDroppedField(pointer) && !isKindKnown(hint, constructed)) {
+            throw JsonMappingException.from(
+                    in,
+                    "its collection was shared with a dropped field, which decided the collection's order (declare its"
+                            + " class, such as TreeMap, or let a write copy it before you drop that field)");
+        }
         Object target = null;
         if (hint.equals(RestoreHint.FROM_CONSTRUCTOR)) {
             target = constructed;
@@ -178,6 +185,24 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         }
         Object content = readContent(in, context);
         return CollectionKind.refill(target, content) ? target : content;
+    }
+
+    /** Without a hint, the kind was that of the collection's first place, which may have had another declared type. */
+    private boolean isKindKnown(RestoreHint hint, @Nullable Object constructed) {
+        if (hint.equals(RestoreHint.FROM_CONSTRUCTOR)) {
+            return constructed != null;
+        }
+        if (hint.collection() != null || CollectionKind.isSorted(type.getRawClass())) {
+            return true;
+        }
+        // Jackson has already replaced an interface in this reader's type by a class, so only the field tells.
+        JavaType declared = property == null || property.getMember() == null
+                ? null
+                : property.getMember().getType();
+        while (declared != null && !type.getContentType().equals(declared.getContentType())) {
+            declared = declared.getContentType();
+        }
+        return declared != null && (!declared.isAbstract() || declared.isTypeOrSubTypeOf(List.class));
     }
 
     /** Returns null if no hint is needed, or if no hint helps, which the comparison after the trial reports. */

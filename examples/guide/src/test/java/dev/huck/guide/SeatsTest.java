@@ -1,0 +1,65 @@
+package dev.huck.guide;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.json.CallContext;
+import dev.huck.json.Machines;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Write;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class SeatsTest {
+    interface Seats {
+        @Write
+        boolean hold(int seat, Duration time);
+
+        @Write
+        void release(int seat);
+    }
+
+    static final class Hall implements Seats {
+        private final Map<Integer, Long> holds = new TreeMap<>();
+
+        @Override
+        public boolean hold(int seat, Duration time) {
+            if (holds.containsKey(seat)) {
+                return false;
+            }
+            holds.put(seat, CallContext.schedule(Seats.class, time, seats -> seats.release(seat)));
+            return true;
+        }
+
+        @Override
+        public void release(int seat) {
+            Long timer = holds.remove(seat);
+            if (timer != null) {
+                CallContext.cancel(timer);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void holdExpiresAndACancelledTimerLeavesTheNextHoldAlone(@TempDir Path folder) {
+        try (Node node = Node.open(folder, "127.0.0.1:0", () -> Machines.of(Seats.class, new Hall()));
+                Client client = node.client()) {
+            Seats seats = client.as(Seats.class);
+            assertTrue(seats.hold(1, Duration.ofMillis(100)));
+            seats.release(1);
+            assertTrue(seats.hold(1, Duration.ofHours(1)));
+            assertTrue(seats.hold(2, Duration.ofMillis(100)));
+            while (!seats.hold(2, Duration.ofHours(1))) {
+                Thread.onSpinWait();
+            }
+            assertFalse(seats.hold(1, Duration.ofHours(1)));
+        }
+    }
+}
