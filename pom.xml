@@ -88,6 +88,7 @@
 
     <!-- Libraries. -->
     <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <awaitility.version>4.3.0</awaitility.version>
     <chronicle-core.version>2026.5</chronicle-core.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
@@ -331,6 +332,11 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

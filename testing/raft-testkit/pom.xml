@@ -17,6 +17,7 @@
   <description>A deterministic simulator of whole clusters, and the contract suites of the plug-in interfaces.</description>
 
   <properties>
+    <huck.test.jvm>--add-reads dev.huck.raft.testkit=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
     <test.forks>2</test.forks>
     <huck.app.phase>package</huck.app.phase>
     <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
@@ -44,6 +45,14 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

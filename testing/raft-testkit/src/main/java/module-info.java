@@ -2,9 +2,12 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.testkit {
     requires transitive dev.huck.raft.api;
+    requires com.fasterxml.jackson.core;
     requires dev.huck.raft.core;
     requires info.picocli;
     requires java.compiler;
+    requires jdk.unsupported;
+    requires org.objectweb.asm;
     requires transitive org.junit.jupiter.api;
     requires org.slf4j;
     requires static org.jspecify;

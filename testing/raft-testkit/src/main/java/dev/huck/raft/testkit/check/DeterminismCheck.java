@@ -12,6 +12,15 @@ import java.util.Map;
  * which of two differing replicas is wrong.
  */
 public final class DeterminismCheck {
+    /** The name of the invariant. */
+    public static final String REPLICAS_AGREE = "replicas agree";
+
+    /** Part of the report of a state on disk that differs. */
+    public static final String OTHER_DISK_STATE = "has another state than ";
+
+    /** Reads run on one node only, so a read that changes the state makes the nodes differ. */
+    public static final String READ_HINT = "; does a read change the state, or is a write not deterministic?";
+
     private static final int MAX_SHOWN_CHARS = 120;
 
     private final InvariantViolationReporter report;
@@ -42,11 +51,14 @@ public final class DeterminismCheck {
         last = Math.max(last, position);
         FirstResult first = results.putIfAbsent(spread(position), new FirstResult(replica, command, result));
         if (first != null && !first.result.equals(result)) {
+            // Long results are shown from shortly before their first difference.
+            int from = Arrays.mismatch(first.result.toCharArray(), result.toCharArray()) - MAX_SHOWN_CHARS / 2;
             report.violated(
-                    "replicas agree",
-                    "at index " + (position >> 16) + " '" + shown(command) + "' gives " + shown(first.result) + " on "
-                            + first.replica + " and " + shown(result) + " on " + replica
-                            + (replica.equals(first.replica) ? " when it is applied again" : ""));
+                    REPLICAS_AGREE,
+                    "at index " + (position >> 16) + " '" + shown(command) + "' gives " + shown(first.result, from)
+                            + " on "
+                            + first.replica + " and " + shown(result, from) + " on " + replica
+                            + (replica.equals(first.replica) ? " when it is applied again" : "") + READ_HINT);
         }
     }
 
@@ -72,15 +84,23 @@ public final class DeterminismCheck {
      */
     public void state(String replica, long position, byte[] bytes) {
         FirstState first = states.putIfAbsent(position, new FirstState(replica, bytes));
-        if (first == null) {
-            return;
-        }
-        int at = Arrays.mismatch(first.bytes, bytes);
-        if (at >= 0) {
+        if (first != null && !Arrays.equals(first.bytes, bytes)) {
             report.violated(
-                    "replicas agree",
+                    REPLICAS_AGREE,
                     "after index " + (Math.abs(position) >> 16) + " the states of " + first.replica + " and " + replica
-                            + " differ, from byte " + at + " of their snapshots on");
+                            + " differ " + StateDifference.describe(first.bytes, bytes) + READ_HINT);
+        }
+    }
+
+    /** Compares a replica's snapshot with the snapshot of a copy that was restored from it. */
+    public void restored(String replica, long position, byte[] original, byte[] copy) {
+        if (!Arrays.equals(original, copy)) {
+            report.violated(
+                    REPLICAS_AGREE,
+                    "after index " + (Math.abs(position) >> 16) + " the states of " + replica
+                            + " and a copy restored from its snapshot differ "
+                            + StateDifference.describe(original, copy)
+                            + "; does restore read all that the snapshot has written?");
         }
     }
 
@@ -94,5 +114,9 @@ public final class DeterminismCheck {
 
     private static String shown(String text) {
         return Texts.shortened(text, MAX_SHOWN_CHARS);
+    }
+
+    private static String shown(String text, int from) {
+        return from <= 0 ? shown(text) : "..." + shown(text.substring(from));
     }
 }

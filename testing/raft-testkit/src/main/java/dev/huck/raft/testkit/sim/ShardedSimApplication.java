@@ -58,7 +58,7 @@ final class ShardedSimApplication extends UserStateMachineSimApplication {
                 agreements.computeIfAbsent(replica.group(), group -> new DeterminismCheck(world::violated));
         DeterminismCheckingMachine machine = new DeterminismCheckingMachine(
                 replica.toString(),
-                storm.machines(),
+                storm.machinesOf(replica.host()),
                 agreement,
                 index -> replica.recordThread(),
                 storm.comparesStates() ? storm.stateEvery() : 0);

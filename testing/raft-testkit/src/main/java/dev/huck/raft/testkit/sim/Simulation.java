@@ -99,8 +99,19 @@ public final class Simulation {
             SimNodeFactory factory,
             @Nullable ApplicationFactory applications,
             @Nullable Consumer<String> trace) {
+        this(spec, factory, applications, profile -> {}, trace);
+    }
+
+    /** @param adjustment changes the settings that the seed has chosen */
+    Simulation(
+            SimulationRunSpec spec,
+            SimNodeFactory factory,
+            @Nullable ApplicationFactory applications,
+            Consumer<SimulationRunProfile> adjustment,
+            @Nullable Consumer<String> trace) {
         world = new SimWorld(spec.seed(), trace);
         profile = SimulationRunProfile.draw(world, spec.faults(), spec.hasGroups());
+        adjustment.accept(profile);
         chaosNanos =
                 spec.millis() == 0 ? profile.faultPhaseNanos : Math.min(profile.faultPhaseNanos, spec.millis() * MILLI);
         invariants =

@@ -109,7 +109,7 @@ class UserStateMachineSimApplication implements SimApplication {
     @Override
     public Machine machine(SimProcess process, StateMachineFaultInjector trouble) {
         String who = "n" + (process.host().number() + 1);
-        Supplier<? extends Machine> machines = storm.machines();
+        Supplier<? extends Machine> machines = storm.machinesOf(process.host());
         return new DeterminismCheckingMachine(
                 who, machines, agreement, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
     }

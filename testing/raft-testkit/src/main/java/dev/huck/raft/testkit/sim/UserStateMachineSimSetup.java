@@ -5,6 +5,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
+import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The setup of a simulated cluster that runs a user's state machine.
  *
- * @param machines creates empty state machines
+ * @param machines the suppliers of empty state machines: one for all nodes, or one for each node of the cluster
  * @param commands creates a client's next command, using only the given random numbers; null for no such clients
  * @param programs creates stateful client programs, also using only the given random numbers
  * @param stateEvery number of commands between comparisons of states; 0 to compare only at the end
  * @param comparesStates whether states are compared at all
  */
 public record UserStateMachineSimSetup(
-        Supplier<? extends Machine> machines,
+        List<? extends Supplier<? extends Machine>> machines,
         @Nullable Function<? super RandomGenerator, Command> commands,
         Function<? super RandomGenerator, ? extends List<? extends StormProgram>> programs,
         int stateEvery,
@@ -35,7 +36,11 @@ public record UserStateMachineSimSetup(
             Function<? super RandomGenerator, Command> commands,
             int stateEvery,
             boolean comparesStates) {
-        this(machines, commands, random -> List.of(), stateEvery, comparesStates);
+        this(List.of(machines), commands, random -> List.of(), stateEvery, comparesStates);
+    }
+
+    Supplier<? extends Machine> machinesOf(SimHost host) {
+        return machines.get(host.number() % machines.size());
     }
 
     /**
@@ -51,6 +56,12 @@ public record UserStateMachineSimSetup(
                         (world, profile, invariants, hosts) -> profile.hasGroups
                                 ? new ShardedSimApplication(this, world, profile, hosts)
                                 : new UserStateMachineSimApplication(this, world, profile, hosts),
+                        profile -> {
+                            if (machines.size() > 1 && !profile.hasGroups) {
+                                profile.voters = machines.size();
+                                profile.spares = 0;
+                            }
+                        },
                         trace)
                 .run();
     }

@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * networks fail. Finds results that differ between nodes, state that is missing from snapshots or written in different
  * bytes, commands that no node can apply, and exceptions other than {@link dev.huck.raft.api.CommandException}.
  *
- * <p>All nodes share one JVM, so differences between JVMs are not found: the order of {@code Set.of} and
- * {@code Map.of}, the default locale, time zone and character set, system properties. A real cluster detects these
- * differences, because it compares its nodes while it runs.
+ * <p><b>Differences between JVMs.</b> After the seeds have passed, one in ten runs again without faults. Each node then
+ * has its own copy of your classes, with another clock, other identity hashes of your enums, and another order of
+ * {@code Set.of} and {@code Map.of}. Libraries are not copied. Differences in the default locale, time zone and
+ * character set, and in system properties, are not found. If the classes can't be copied, a line that starts with
+ * {@code SKIPPED} says why. A storm with {@link #programs} needs at least two seeds for these runs.
  *
  * <p><b>State on disk.</b> A state machine that implements {@link dev.huck.raft.api.DiskState} runs with its real store
  * in temporary folders. After a crash, also within {@code restore} or {@code commit}, its node continues from a copy of
@@ -51,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * a second.
  */
 public final class Storm {
+    /** The virtual time for which clients send commands to nodes with reloaded classes. */
+    private static final long RELOADED_RUN_MILLIS = 5_000;
+
     private final Supplier<? extends Machine> machines;
     /** The generator of the clients' commands; null if only programs send commands. */
     private final @Nullable Function<? super RandomGenerator, Command> commands;
@@ -64,6 +69,7 @@ public final class Storm {
     private final boolean comparesStates;
     private final Set<SimFaultKind> faults;
     private final boolean isSharded;
+    private final boolean reloadsClasses;
 
     private Storm(
             Supplier<? extends Machine> machines,
@@ -74,7 +80,8 @@ public final class Storm {
             int stateEvery,
             boolean comparesStates,
             Set<SimFaultKind> faults,
-            boolean isSharded) {
+            boolean isSharded,
+            boolean reloadsClasses) {
         this.machines = machines;
         this.commands = commands;
         this.programs = programs;
@@ -84,6 +91,7 @@ public final class Storm {
         this.comparesStates = comparesStates;
         this.faults = faults;
         this.isSharded = isSharded;
+        this.reloadsClasses = reloadsClasses;
     }
 
     /**
@@ -93,7 +101,7 @@ public final class Storm {
      * @return the storm; {@link #commands} or {@link #programs} must also be called
      */
     public static Storm of(Supplier<? extends Machine> machines) {
-        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all(), false);
+        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all(), false, true);
     }
 
     /**
@@ -103,7 +111,8 @@ public final class Storm {
      * @return the storm
      */
     public Storm commands(Function<? super RandomGenerator, Command> next) {
-        return new Storm(machines, next, programs, first, count, stateEvery, comparesStates, faults, isSharded);
+        return new Storm(
+                machines, next, programs, first, count, stateEvery, comparesStates, faults, isSharded, reloadsClasses);
     }
 
     /**
@@ -113,7 +122,8 @@ public final class Storm {
      * @return the storm
      */
     public Storm programs(Function<? super RandomGenerator, ? extends List<? extends StormProgram>> make) {
-        return new Storm(machines, commands, make, first, count, stateEvery, comparesStates, faults, isSharded);
+        return new Storm(
+                machines, commands, make, first, count, stateEvery, comparesStates, faults, isSharded, reloadsClasses);
     }
 
     /**
@@ -143,7 +153,17 @@ public final class Storm {
      * @return the storm
      */
     public Storm seeds(int runs) {
-        return new Storm(machines, commands, programs, first, runs, stateEvery, comparesStates, faults, isSharded);
+        return new Storm(
+                machines,
+                commands,
+                programs,
+                first,
+                runs,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses);
     }
 
     /**
@@ -153,7 +173,17 @@ public final class Storm {
      * @return the storm
      */
     public Storm from(long seed) {
-        return new Storm(machines, commands, programs, seed, count, stateEvery, comparesStates, faults, isSharded);
+        return new Storm(
+                machines,
+                commands,
+                programs,
+                seed,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses);
     }
 
     /**
@@ -165,7 +195,16 @@ public final class Storm {
      */
     public Storm comparingStatesEvery(int commandsBetween) {
         return new Storm(
-                machines, commands, programs, first, count, commandsBetween, comparesStates, faults, isSharded);
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                commandsBetween,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses);
     }
 
     /**
@@ -175,7 +214,8 @@ public final class Storm {
      * @return the storm
      */
     public Storm comparingResultsOnly() {
-        return new Storm(machines, commands, programs, first, count, stateEvery, false, faults, isSharded);
+        return new Storm(
+                machines, commands, programs, first, count, stateEvery, false, faults, isSharded, reloadsClasses);
     }
 
     /**
@@ -192,7 +232,19 @@ public final class Storm {
             throw new IllegalStateException(
                     "a sharded storm needs a state machine that implements sharding() and keeps its state in the heap");
         }
-        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, faults, true);
+        return new Storm(
+                machines, commands, programs, first, count, stateEvery, comparesStates, faults, true, reloadsClasses);
+    }
+
+    /**
+     * Omits the runs in which each node has its own copy of your classes. Use this if their static initializers must
+     * not run again.
+     *
+     * @return the storm
+     */
+    public Storm withoutReloadingClasses() {
+        return new Storm(
+                machines, commands, programs, first, count, stateEvery, comparesStates, faults, isSharded, false);
     }
 
     /**
@@ -206,7 +258,17 @@ public final class Storm {
         for (String kind : kinds) {
             left.remove(SimFaultKind.of(kind));
         }
-        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left, isSharded);
+        return new Storm(
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                left,
+                isSharded,
+                reloadsClasses);
     }
 
     /**
@@ -220,24 +282,42 @@ public final class Storm {
         for (String kind : kinds) {
             left.add(SimFaultKind.of(kind));
         }
-        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left, isSharded);
+        return new Storm(
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                left,
+                isSharded,
+                reloadsClasses);
     }
 
     /**
-     * Runs all seeds.
+     * Runs all seeds. The simulated nodes log nothing about the injected faults.
      *
      * @throws StormFailure at the first seed that fails
      */
     public void run() {
+        List<StormProgram> started = new ArrayList<>();
         for (long seed = first; seed < first + count; seed++) {
             long current = seed;
-            String violation = EngineLogger.muted(() -> run(current, null)).violation();
+            started.clear();
+            String violation = EngineLogger.muted(() -> run(spec(current), List.of(machines), started, null))
+                    .violation();
             if (violation != null) {
                 throw new StormFailure(
                         seed,
                         violation + "; to see every event, call .replay(" + seed
                                 + ", System.out::println) on the same storm");
             }
+        }
+        // A test of one seed may have made its programs for that run only, and may inspect them afterwards.
+        boolean isRepeatable = count > 1 || started.stream().allMatch(ServiceCallProgram.class::isInstance);
+        if (reloadsClasses && count > 0 && isRepeatable) {
+            new JvmDifferenceCheck(machines, this::runWithoutFaults).run(first, 1 + (count - 1) / 10);
         }
     }
 
@@ -248,21 +328,34 @@ public final class Storm {
      * @param transcript receives one line per event
      */
     public void replay(long seed, Consumer<String> transcript) {
-        run(seed, transcript);
+        run(spec(seed), List.of(machines), new ArrayList<>(), transcript);
     }
 
-    private SimulationResult run(long seed, @Nullable Consumer<String> trace) {
+    private SimulationRunSpec spec(long seed) {
+        return SimulationRunSpec.of(seed).withFaults(faults).withGroups(isSharded);
+    }
+
+    private @Nullable String runWithoutFaults(long seed, List<Supplier<Machine>> ofNodes) {
+        SimulationRunSpec spec = spec(seed).withFaults(Set.of()).withMillis(RELOADED_RUN_MILLIS);
+        return EngineLogger.muted(() -> run(spec, ofNodes, new ArrayList<>(), null))
+                .violation();
+    }
+
+    /** @param started an empty list, which gets the programs of the run */
+    private SimulationResult run(
+            SimulationRunSpec spec,
+            List<? extends Supplier<? extends Machine>> ofNodes,
+            List<StormProgram> started,
+            @Nullable Consumer<String> trace) {
         if (commands == null && programs == null) {
             throw new IllegalStateException("call commands(…) or programs(…) before you run a storm");
         }
-        List<StormProgram> started = new ArrayList<>();
         Function<RandomGenerator, List<StormProgram>> start = random -> {
             started.addAll(programs == null ? List.of() : programs.apply(random));
             return started;
         };
         try {
-            return new UserStateMachineSimSetup(machines, commands, start, stateEvery, comparesStates)
-                    .run(SimulationRunSpec.of(seed).withFaults(faults).withGroups(isSharded), trace);
+            return new UserStateMachineSimSetup(ofNodes, commands, start, stateEvery, comparesStates).run(spec, trace);
         } finally {
             for (StormProgram program : started) {
                 if (program instanceof ServiceCallProgram<?> calls) {

@@ -1,9 +1,14 @@
 package dev.huck.raft.testkit.storm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -13,6 +18,8 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.io.DataInput;
 import java.io.IOException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class StormTest {
     /** A correct state machine that counts words. */
@@ -121,6 +129,19 @@ class StormTest {
                 .programs(random -> List.of(new CountingProgram(false)))
                 .seeds(10)
                 .run();
+    }
+
+    @Test
+    void programsOfASingleSeedAreMadeOnce() {
+        List<StormProgram> made = new ArrayList<>();
+        Storm.of(WordCountMachine::new)
+                .programs(random -> {
+                    made.add(new CountingProgram(false));
+                    return List.copyOf(made);
+                })
+                .seeds(1)
+                .run();
+        assertEquals(1, made.size());
     }
 
     @Test
@@ -268,5 +289,43 @@ class StormTest {
         assertTrue(last.contains("VIOLATION replicas agree"), last);
         assertEquals(
                 failure.seed(), assertThrows(StormFailure.class, storm::run).seed());
+    }
+
+    /** A state machine whose results depend on the day on which a node applies a command. */
+    private static final class LocalDateMachine extends WordCountMachine {
+        @Override
+        public void command(Applier applier, Command command) {
+            applier.write(context -> LocalDate.now(ZoneOffset.UTC).toString(), Reply::text);
+        }
+    }
+
+    @Test
+    void localDateIsDetected() {
+        Storm storm = Storm.of(LocalDateMachine::new).commands(StormTest::words).seeds(1);
+        String message =
+                String.valueOf(assertThrows(StormFailure.class, storm::run).getMessage());
+        assertTrue(
+                message.matches("(?s)replicas agree: at index .* depends on the local clock.*LocalDateMachine.*"),
+                message);
+    }
+
+    @Test
+    void onlyAReplayLogsTheInjectedFaults() {
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.huck");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        logger.setLevel(Level.INFO);
+        try {
+            Storm storm =
+                    Storm.of(WordCountMachine::new).commands(StormTest::words).seeds(3);
+            storm.run();
+            assertEquals(List.of(), logged.list);
+            storm.replay(1, line -> {});
+            assertFalse(logged.list.isEmpty());
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(logged);
+        }
     }
 }

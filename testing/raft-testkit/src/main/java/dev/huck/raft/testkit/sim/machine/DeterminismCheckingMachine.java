@@ -153,7 +153,7 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
         }
         byte @Nullable [] again = state(copy);
         if (again != null) {
-            agreement.state("a copy restored from its snapshot", at, again);
+            agreement.restored(nodeName, at, state, again);
         }
     }
 

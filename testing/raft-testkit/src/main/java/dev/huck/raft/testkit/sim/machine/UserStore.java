@@ -4,6 +4,7 @@ import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.log.disk.DirectoryTrees;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimStateFolder;
@@ -217,7 +218,7 @@ final class UserStore implements CrashableStore {
             expected.checksum = checksum;
         } else if (checksum != expected.checksum) {
             String where = index == FINAL.index() ? "at the end" : "at index " + index;
-            violated("has another state than " + expected.firstNode + " had " + where + ", " + when);
+            violated(DeterminismCheck.OTHER_DISK_STATE + expected.firstNode + " had " + where + ", " + when);
         }
         delayedChecksum = checksum;
     }
