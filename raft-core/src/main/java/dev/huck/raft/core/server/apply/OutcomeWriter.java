@@ -5,6 +5,7 @@ import dev.huck.raft.core.model.entry.RecordedOutcomes;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.OutcomeFile;
 import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
@@ -13,14 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the records of an {@link OutcomeTracker} in the node's {@link OutcomeFile}. No reply waits for the file, so a
  * killed process may lack the records of its last milliseconds. State machine thread only, unless stated otherwise.
  */
 final class OutcomeWriter {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** While a disk hangs, further records are dropped. */
     private static final int MAX_QUEUED_WRITES = 1024;

@@ -2,17 +2,17 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests a snapshot when the state machine's version in use has risen, so that no replay needs the entries of the
  * older versions. State machine thread only.
  */
 final class VersionSnapshotTrigger {
-    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final Replicator replicator;
     /** The version of the last configuration; 0 if there was none. */
