@@ -10,6 +10,7 @@ import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a node's replies with those in a release's {@code data/NAME.txt}. */
@@ -17,6 +18,14 @@ final class RecordedReplies {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** {@code redis-cli --json} prints this before the text of an error reply. */
     private static final String ERROR = "error:";
+
+    /**
+     * The current text of each released error that was reworded on purpose. Nodes still compare the released text, which
+     * {@link TypedServiceCompatibilityIT} checks in a cluster of both builds.
+     */
+    private static final Map<String, String> REWORDED_ERRORS = Map.of(
+            "ERR unknown command 'CANCEL', with args beginning with: '1' ",
+            "ERR 'cancel' works once all nodes are upgraded to version 2");
 
     private RecordedReplies() {}
 
@@ -47,14 +56,19 @@ final class RecordedReplies {
 
     private static String normalize(String recorded) throws IOException {
         return recorded.startsWith(ERROR)
-                ? ERROR + JSON.readTree(recorded.substring(ERROR.length()))
+                ? formatError(JSON.readTree(recorded.substring(ERROR.length())).asText())
                 : JSON.readTree(recorded).toString();
     }
 
     private static String format(@Nullable Object reply) throws IOException {
         return reply instanceof RespTestClient.ErrorReply error
-                ? ERROR + JSON.writeValueAsString(error.message())
+                ? formatError(error.message())
                 : JSON.writeValueAsString(reply);
+    }
+
+    /** Gives both texts of a reworded error the same form, because released libraries still send the released text. */
+    private static String formatError(String message) throws IOException {
+        return ERROR + JSON.writeValueAsString(REWORDED_ERRORS.getOrDefault(message, message));
     }
 
     /**

@@ -123,7 +123,12 @@ class TypedServiceCompatibilityIT {
                 runCustomer(release, 1, node, RecordedReleaseFiles.currentClassPath());
                 assertInstanceOf(RespTestClient.ErrorReply.class, updated.ask("CANCEL", 1));
                 assertInstanceOf(RespTestClient.ErrorReply.class, updated.ask("SHIP", 1, "COURIER"));
+                Object session = updated.ask("RAFT", "SESSION", "OPEN");
+                assertInstanceOf(
+                        RespTestClient.ErrorReply.class,
+                        updated.ask("RAFT", "SESSION", "DO", session, 1, 1, "CANCEL", 1));
             }
+            Thread.sleep(2_500); // The nodes run a divergence check once a second.
             assertNodesAgree(cluster);
 
             for (NodeProcess node : cluster.others(updated)) {
