@@ -209,6 +209,24 @@ public record CommandSpec(
     }
 
     /**
+     * Declares how a cluster with shards routes the command. The tips are kept among the flags, and {@code COMMAND} does
+     * not show them. {@link CommandTable.Builder#build} refuses tips that do not fit the command.
+     *
+     * @param tips such as {@code request_policy:all_shards}; {@link CommandTips} lists them
+     * @return the new description
+     * @throws IllegalArgumentException if a tip has an unknown name
+     */
+    public CommandSpec tips(String... tips) {
+        for (String tip : tips) {
+            if (!CommandTips.isTip(tip)) {
+                throw new IllegalArgumentException(
+                        "unknown tip '" + tip + "': begin it with request_policy:, response_policy: or transaction:");
+            }
+        }
+        return flags(tips);
+    }
+
+    /**
      * Sets the help text.
      *
      * @param text one sentence

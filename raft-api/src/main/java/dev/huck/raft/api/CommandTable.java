@@ -1,9 +1,14 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.CommandTips.TransactionRole;
+import dev.huck.raft.api.internal.RedisCommandNames;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +30,7 @@ public final class CommandTable {
     public static final CommandTable EMPTY = builder().build();
 
     private final CommandRegistry<TableEntry> rows;
+    private final Map<String, CommandTips> tips;
 
     /**
      * A command's handler, with the methods to dispatch the command to an applier and to run it as part of another
@@ -161,6 +167,20 @@ public final class CommandTable {
 
     private CommandTable(CommandRegistry<TableEntry> rows) {
         this.rows = rows;
+        Map<String, CommandTips> declared = new LinkedHashMap<>();
+        for (CommandSpec spec : rows.specs()) {
+            if (spec.flags().stream().anyMatch(CommandTips::isTip)) {
+                declared.put(spec.name(), CommandTips.of(spec));
+            }
+        }
+        this.tips = declared.isEmpty() ? RedisCommandNames.TIPS : declared;
+        if (hasRole(TransactionRole.WATCH) && !hasRole(TransactionRole.UNWATCH)) {
+            throw new IllegalArgumentException("a table with transaction:watch must also declare transaction:unwatch");
+        }
+    }
+
+    private boolean hasRole(TransactionRole role) {
+        return nameWithTips(each -> each.transaction() == role) != null;
     }
 
     /**
@@ -234,6 +254,30 @@ public final class CommandTable {
      */
     public Collection<CommandSpec> specs() {
         return rows.specs();
+    }
+
+    /**
+     * The tips of a command. In a table that declares no tips at all, commands with Redis's names, such as {@code mget},
+     * are routed as Redis's commands are.
+     *
+     * @param name the {@linkplain CommandSpec#name name} of a command or subcommand
+     * @return {@link CommandTips#NONE} if there are none
+     */
+    public CommandTips tips(String name) {
+        return tips.getOrDefault(name, CommandTips.NONE);
+    }
+
+    /**
+     * Finds a command by its {@linkplain #tips tips}.
+     *
+     * @param wanted tests the tips of each command that has some
+     * @return the name of the first such command; null if there is none
+     */
+    public @Nullable String nameWithTips(Predicate<CommandTips> wanted) {
+        return tips.keySet().stream()
+                .filter(name -> wanted.test(tips(name)))
+                .findFirst()
+                .orElse(null);
     }
 
     /**

@@ -1,13 +1,12 @@
 package dev.huck.raft.api;
 
 /**
- * What a state machine with Redis's commands provides so that it can be sharded; see {@link Options.Builder#shards}. Each
+ * What a state machine provides so that it can be sharded; see {@link Options.Builder#shards}. Each
  * shard is a group with its own instance of the state machine, and gets the commands whose {@linkplain KeySpec keys} are in
  * its hash slots. The default group has no keys. It holds the shared state, such as settings and scripts, which the node
  * copies to every shard.
  *
- * <p>The cursors that {@code SCAN} returns in a shard must be multiples of the number of shards, rounded up to a power of
- * two.
+ * <p>A command that concerns several shards declares {@link CommandTips}.
  */
 public interface Sharding {
     /**

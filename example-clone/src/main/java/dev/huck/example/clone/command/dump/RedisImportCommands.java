@@ -81,6 +81,7 @@ public final class RedisImportCommands {
                         "length",
                         "piece"));
         table.write("import|end", arity(1, 2), this::end, spec -> admin(spec)
+                .tips("request_policy:all_groups")
                 .help("Ends an import, however far it has got: the cluster takes writes again.", "[run]"));
     }
 

@@ -34,6 +34,7 @@ public final class ScanCommands {
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@keyspace");
         table.read("scan", atLeast(1), this::scan, spec -> spec.check(command -> ScanOptions.of(command, 0))
+                .tips("request_policy:cursor")
                 .help("Returns some keys, and a cursor for the next ones.", OPTIONS));
         declare(
                 table,

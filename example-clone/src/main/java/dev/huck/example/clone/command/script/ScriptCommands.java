@@ -66,6 +66,7 @@ public final class ScriptCommands {
                 .help("Lets the nodes know a script, and returns its SHA1.", "script"));
         table.write("script|exists", atLeast(2), this::exists, spec -> CommandSpec.of("script|exists", atLeast(2))
                 .flags("noscript")
+                .tips("request_policy:all_copies", "response_policy:agg_min")
                 .help("Tells which scripts the nodes know.", "sha1 ..."));
         table.write("script|flush", arity(1, 2), this::flush, spec -> CommandSpec.of("script|flush", arity(1, 2))
                 .flags("noscript")

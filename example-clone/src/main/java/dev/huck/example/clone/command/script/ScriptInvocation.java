@@ -185,7 +185,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         }
         checkMemory(spec, command);
         if (settings.shard().exists()) {
-            ShardRules.checkInScript(settings.shard(), keys, spec, command);
+            ShardRules.checkInScript(settings.shard(), keys, spec, commands.tips(command.name()), command);
         }
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);

@@ -59,11 +59,13 @@ public final class StringCommands {
         declareSetters(table);
         table.read("mget", atLeast(1), this::mget, spec -> spec.keys(1, -1, 1)
                 .flags("fast")
+                .tips("request_policy:multi_shard")
                 .help("Returns the values of several keys.", "key ..."));
         table.write("mset", atLeast(2), this::mset, spec -> spec.keys(
                         KeySpec.range(1, -1, 2).access("OW", "update"))
                 .flags("denyoom")
                 .check(StringCommands::checkKeyValuePairs)
+                .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                 .help("Sets the values of several keys at once.", "key value ..."));
         table.write("msetnx", atLeast(2), this::msetNx, spec -> spec.keys(
                         KeySpec.range(1, -1, 2).access("OW", "insert"))

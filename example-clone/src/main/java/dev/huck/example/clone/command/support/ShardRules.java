@@ -4,20 +4,16 @@ import dev.huck.example.clone.store.Shard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.internal.HashSlot;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The limits of a cluster with shards: a command or script uses one slot of database 0. */
 public final class ShardRules {
-    /** The commands without keys that would see or change only one shard. */
-    private static final Set<String> FOR_ALL_SHARDS =
-            Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb");
-
     private ShardRules() {}
 
     /**
@@ -103,8 +99,9 @@ public final class ShardRules {
      *
      * @param declared the script's keys, which are all in one slot
      */
-    public static void checkInScript(Shard shard, List<byte[]> declared, CommandSpec spec, Command command) {
-        if (FOR_ALL_SHARDS.contains(command.name())) {
+    public static void checkInScript(
+            Shard shard, List<byte[]> declared, CommandSpec spec, CommandTips tips, Command command) {
+        if (tips.coversAllKeys()) {
             throw new CommandException("ERR a script can't run '" + command.name() + "', which concerns all shards");
         }
         check(command);

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
@@ -128,16 +129,16 @@ public final class ConnectionRouter implements ClientChannels {
 
     /** Follows the state that the transport asks about before the command has run. */
     private void observe(Command command) {
-        switch (command.name()) {
-            case "multi" -> {
-                Machine machine = selected.prototype();
+        Machine machine = selected.prototype();
+        // The table may be unknown, or be that of the previous group. An empty table assumes Redis's names.
+        CommandTable table = machine == null ? CommandTable.EMPTY : machine.commands();
+        boolean isDeclared = table.contains(command.name());
+        switch ((isDeclared ? table : CommandTable.EMPTY).tips(command.name()).transaction()) {
+            case BEGIN ->
                 isInTransaction |= command.count() == 0
-                        && (gate.isClosed()
-                                || machine == null
-                                || machine.commands().contains("multi"))
+                        && (gate.isClosed() || machine == null || isDeclared)
                         && (!isSharded() || session.mayRun(command));
-            }
-            case "exec", "discard" -> isInTransaction = false;
+            case COMMIT, DISCARD -> isInTransaction = false;
             default -> {
                 if (!isInTransaction && LocalGroupConnection.changesSubscriptions(command)) {
                     listens = true;

@@ -3,7 +3,10 @@ package dev.huck.raft.core.group.routing;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.CommandTips;
+import dev.huck.raft.api.CommandTips.RequestPolicy;
+import dev.huck.raft.api.CommandTips.ResponsePolicy;
+import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.internal.HashSlot;
@@ -15,7 +18,6 @@ import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.connection.CommandLookup;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.ResolvedCommand;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -33,7 +35,6 @@ final class ShardRouter {
 
     private final ShardRoutes routes;
     private final RouteContext context;
-    private final MultiShardCommands multiShard;
     private final ShardedTransaction transaction;
     private final SessionGaps sessionGaps = new SessionGaps();
     private final GroupChannel home;
@@ -42,17 +43,22 @@ final class ShardRouter {
     ShardRouter(ShardRoutes routes) {
         this.routes = routes;
         this.context = routes.context;
-        this.multiShard = new MultiShardCommands(routes);
         this.transaction = new ShardedTransaction(routes);
         this.home = context.home();
     }
 
-    private Machine machine() {
-        return context.home().context().machine();
+    private Sharding sharding() {
+        return Objects.requireNonNull(home.machine().sharding(), "the state machine does not support shards");
     }
 
-    private Sharding sharding() {
-        return Objects.requireNonNull(machine().sharding(), "the state machine does not support shards");
+    /** A subcommand without tips has those of its command. */
+    private CommandTips tipsOf(CommandSpec spec, Command command) {
+        CommandTips own = home.machine().commands().tips(spec.name());
+        if (own.request() == RequestPolicy.ALL_GROUPS
+                && command.count() > spec.arity().least()) {
+            return CommandTips.NONE;
+        }
+        return own.equals(CommandTips.NONE) ? home.machine().commands().tips(command.name()) : own;
     }
 
     /** Resolves a command, which then needs no further lookup or check of permissions on this node. */
@@ -88,18 +94,13 @@ final class ShardRouter {
         return hasReplayedLog && home.caller().userWithGroupRules() == null;
     }
 
-    private static void refuseIf(@Nullable String error) {
+    /** Refuses a command unless this node serves its one slot, or the command has no keys. */
+    private void requireOneSlot(int slot, Command command) {
+        String error = slot == CommandSlots.SEVERAL ? HashSlot.CROSS_SLOT_ERROR : routes.redirect(slot);
         if (error != null) {
             throw new CommandException(error);
         }
-    }
-
-    /** Returns the one slot of a command, or {@link CommandSlots#NONE}. */
-    private int requireOneSlot(CommandSpec spec, Command command) {
-        int slot = CommandSlots.of(spec, command);
-        refuseIf(slot == CommandSlots.SEVERAL ? HashSlot.CROSS_SLOT_ERROR : routes.redirect(slot));
         sharding().check(command);
-        return slot;
     }
 
     private void routeByKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
@@ -109,37 +110,37 @@ final class ShardRouter {
         }
         home.calls().monitor(resolved, 0);
         int slot = CommandSlots.of(spec, command);
-        if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && multiShard.split(request, command)) {
-            return;
-        }
-        if (command.name().equals("watch") && routes.redirect(slot) == null) {
+        CommandTips tips = home.machine().commands().tips(command.name());
+        if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && tips.request() == RequestPolicy.MULTI_SHARD) {
+            new MultiShardCommand(routes, request, command, spec.flags().contains("write")).split(tips);
+        } else if (tips.transaction() == TransactionRole.WATCH && routes.redirect(slot) == null) {
             transaction.watch(request, slot);
-            return;
+        } else {
+            requireOneSlot(slot, command);
+            routes.send(routes.routeOf(slot), request);
         }
-        refuseIf(slot == CommandSlots.SEVERAL ? HashSlot.CROSS_SLOT_ERROR : routes.redirect(slot));
-        sharding().check(command);
-        routes.send(routes.routeOf(slot), request);
     }
 
     private void routeWithoutKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
         Command command = resolved.command();
-        boolean isScriptExists = spec.name().equals("script|exists");
-        if (spec.name().equals("import|end") && command.count() == 1) {
-            multiShard.broadcast(request, command);
+        CommandTips tips = tipsOf(spec, command);
+        if (tips.request() == RequestPolicy.ALL_GROUPS) {
+            new MultiShardCommand(routes, request, command, false).broadcast();
         } else if (sharding().isShared(command)) {
             changeSharedState(request);
-        } else if (command.name().equals("multi")) {
+        } else if (tips.transaction() == TransactionRole.BEGIN) {
             transaction.multi(request);
-        } else if (command.name().equals("unwatch")) {
+        } else if (tips.transaction() == TransactionRole.UNWATCH) {
             transaction.discard(request);
             routes.home.add(request);
-        } else if (isScriptExists || MultiShardCommands.coversAllShards(command)) {
+        } else if (tips.coversAllKeys() || tips.request() == RequestPolicy.ALL_COPIES) {
             spec.accept(command);
             home.calls().monitor(resolved, 0);
-            if (isScriptExists) {
-                multiShard.scriptExists(request, command);
+            if (tips.request() == RequestPolicy.CURSOR) {
+                new ShardScan(routes, request, command).start();
             } else {
-                multiShard.cover(request, command);
+                new MultiShardCommand(routes, request, command, spec.flags().contains("write"))
+                        .send(routes.routes(tips.coversAllKeys() ? routes.covered() : routes.all()), tips.response());
             }
         } else {
             sharding().check(command);
@@ -150,29 +151,25 @@ final class ShardRouter {
     private void routeInTransaction(RoutedCommand request, ResolvedCommand resolved) {
         Command command = resolved.command();
         CommandSpec spec = resolved.lookup().isFound() ? null : resolved.spec();
-        switch (command.name()) {
-            case "multi", "watch" -> routes.home.add(request); // The channel refuses them.
-            case "exec", "discard" -> {
-                boolean isRefused = resolved.refusal() != null;
-                if (command.name().equals("exec") && command.count() == 0 && !isRefused) {
+        TransactionRole role = home.machine().commands().tips(command.name()).transaction();
+        switch (role) {
+            case BEGIN, WATCH -> routes.home.add(request); // The channel refuses them.
+            case COMMIT, DISCARD -> {
+                if (resolved.refusal() != null || (role == TransactionRole.DISCARD && command.count() > 0)) {
+                    transaction.queue(request, command, CommandSlots.NONE); // The channel refuses it.
+                } else if (role == TransactionRole.COMMIT && command.count() == 0) {
                     transaction.exec(request);
-                } else if (!isRefused && (command.name().equals("exec") || command.count() == 0)) {
+                } else {
                     transaction.discard(request);
                     routes.home.add(request);
-                } else {
-                    transaction.queue(request, command, CommandSlots.NONE); // The channel refuses it.
                 }
             }
-            default -> {
+            case NONE, UNWATCH -> {
                 try {
-                    boolean isValid = spec != null && spec.arity().accepts(command.count());
                     if (spec == null) {
                         sharding().check(command); // A transaction may have the node's SELECT.
                     }
-                    transaction.queue(
-                            request,
-                            command,
-                            spec != null && isValid ? requireOneShard(spec, command) : CommandSlots.NONE);
+                    transaction.queue(request, command, slotInOneShard(spec, command));
                 } catch (CommandException e) {
                     transaction.refuse(request, ApplicationErrors.message(e));
                 }
@@ -180,29 +177,42 @@ final class ShardRouter {
         }
     }
 
-    private int requireOneShard(CommandSpec spec, Command command) {
-        if (sharding().isShared(command) || MultiShardCommands.coversAllShards(command)) {
+    /** Returns the slot of a command in a transaction or session; none for an invalid command, which a channel refuses. */
+    private int slotInOneShard(@Nullable CommandSpec spec, Command command) {
+        if (spec == null || !spec.arity().accepts(command.count())) {
+            return CommandSlots.NONE;
+        }
+        CommandTips tips = tipsOf(spec, command);
+        if (sharding().isShared(command) || tips.coversAllKeys() || tips.request() == RequestPolicy.ALL_GROUPS) {
             throw new CommandException(NOT_IN_TRANSACTION);
         }
-        return requireOneSlot(spec, command);
+        int slot = CommandSlots.of(spec, command);
+        requireOneSlot(slot, command);
+        return slot;
     }
 
     private void routeBuiltIn(RoutedCommand request, Command command, CommandSpec spec) {
-        Runnable action =
-                switch (spec.name()) {
-                    case "info" -> () -> info(request, command);
-                    case "wait", "waitaof" -> () -> multiShard.countAcknowledgements(request, command);
-                    case "save", "bgsave", "raftsnapshot", "config|resetstat" ->
-                        () -> multiShard.broadcast(request, command);
-                    case "raft|session|open" -> () -> multiShard.openSession(request, command);
-                    case "raft|session|close" -> () -> multiShard.closeSession(request, command);
-                    case "raft|session|do" -> () -> routeInSession(request.resolvedAs(null), command);
-                    case "raft|index" -> () -> request.fail("ERR each shard has its own log, and so its own index");
-                    default -> null;
-                };
-        if (action != null) {
-            action.run();
-        } else if (command.name().equals("config") || command.name().equals("acl")) {
+        MultiShardCommand multiShard = new MultiShardCommand(routes, request, command, false);
+        switch (spec.name()) {
+            case "info" -> info(request, command);
+            case "wait", "waitaof" ->
+                multiShard.send(
+                        routes.used().isEmpty()
+                                ? List.of(routes.routeOf(CommandSlots.NONE))
+                                : List.copyOf(routes.used()),
+                        ResponsePolicy.AGG_MIN);
+            case "save", "bgsave", "raftsnapshot", "config|resetstat" -> multiShard.broadcast();
+            case "raft|session|open" -> openSession(request, command);
+            // The client relies on a closed session to run no further command, so every shard must answer.
+            case "raft|session|close" -> multiShard.send(routes.withHome(routes.all()), ResponsePolicy.AGG_MAX);
+            case "raft|session|do" -> routeInSession(request.resolvedAs(null), command);
+            case "raft|index" -> request.fail("ERR each shard has its own log, and so its own index");
+            default -> routeToDefaultGroup(request, command, spec);
+        }
+    }
+
+    private void routeToDefaultGroup(RoutedCommand request, Command command, CommandSpec spec) {
+        if (command.name().equals("config") || command.name().equals("acl")) {
             runAlone(request, reply -> {
                 request.onAnswer().accept(reply);
                 routes.gate.open();
@@ -216,11 +226,23 @@ final class ShardRouter {
         }
     }
 
+    /** Opens a session in the default group, and then under the same id in all shards. */
+    private void openSession(RoutedCommand request, Command command) {
+        routes.gather(request, List.of(routes.home), part -> command, opened -> {
+            if (opened.get(0).decode() instanceof Result.Int id) {
+                // A shard that is down has no session, and later tells the client to open another one.
+                Command share = Command.of("raft", "session", "share", id.value());
+                routes.gather(
+                        request, routes.routes(routes.all()), part -> share, all -> request.answer(opened.get(0)));
+            } else {
+                request.answer(opened.get(0));
+            }
+        });
+    }
+
     private void routeInSession(RoutedCommand request, Command command) {
         Command carried = SessionTag.carried(command);
-        CommandSpec spec = machine().commands().spec(carried);
-        boolean isValid = spec != null && spec.arity().accepts(carried.count());
-        int slot = spec != null && isValid ? requireOneShard(spec, carried) : CommandSlots.NONE;
+        int slot = slotInOneShard(home.machine().commands().spec(carried), carried);
         // A command without keys goes to the same shard from every node, so that the shard recognizes a repetition.
         int shard = HashSlot.shardOf(Math.max(slot, 0), routes.count());
         Command skip = sessionGaps.skipBefore(SessionTag.parse(command), shard);
@@ -263,11 +285,10 @@ final class ShardRouter {
 
     /** A shard that can't be reached is left out, because operators need {@code INFO} most during an outage. */
     private void info(RoutedCommand request, Command command) {
-        List<ShardRoutes.Part> parts = new ArrayList<>(List.of(new ShardRoutes.Part(routes.home, command)));
-        parts.addAll(routes.parts(ShardedInfo.needsShards(command) ? routes.covered() : List.of(), command));
+        List<GroupRoute> groups = routes.withHome(ShardedInfo.needsShards(command) ? routes.covered() : List.of());
         boolean hasMemoryLimit =
-                !machine().settings().getOrDefault("maxmemory", "0").equals("0");
-        routes.gather(request, parts, replies -> {
+                !home.machine().settings().getOrDefault("maxmemory", "0").equals("0");
+        routes.gather(request, groups, part -> command, replies -> {
             List<Result> texts = replies.stream().map(RecordedOutput::decode).toList();
             if (texts.get(0).isError()) {
                 request.answer(replies.get(0));
@@ -280,7 +301,7 @@ final class ShardRouter {
                     .toList();
             ShardedInfo info = new ShardedInfo(texts.get(0).asString());
             info.addShards(shards, hasMemoryLimit && !shards.isEmpty());
-            info.describeNode(routes.count(), parts.size() - 1 - shards.size(), routes.isClusterPort);
+            info.describeNode(routes.count(), groups.size() - 1 - shards.size(), routes.isClusterPort);
             request.answer(reply -> reply.verbatim(info.text()));
         });
     }
@@ -293,18 +314,14 @@ final class ShardRouter {
         TrackingOptions tracking = request.settings().tracking();
         List<GroupRoute> tracked = tracking == null || tracking.prefixes().isEmpty()
                 ? List.copyOf(routes.used())
-                : routes.covered().stream().map(routes::route).toList();
+                : routes.routes(routes.covered());
         routes.gate.close();
-        routes.gather(
-                request.asOwner(),
-                tracked.stream().map(route -> new ShardRoutes.Part(route, PING)).toList(),
-                replies -> {
-                    if (tracking != null
-                            && replies.stream().anyMatch(reply -> ReplyCodec.errorOf(reply.bytes()) != null)) {
-                        context.output().disconnect(); // The client would miss invalidations.
-                    }
-                    routes.gate.open();
-                });
+        routes.gather(request.asOwner(), tracked, part -> PING, replies -> {
+            if (tracking != null && replies.stream().anyMatch(reply -> ReplyCodec.errorOf(reply.bytes()) != null)) {
+                context.output().disconnect(); // The client would miss invalidations.
+            }
+            routes.gate.open();
+        });
     }
 
     /** Ends the transaction, as {@code RESET} does. */
@@ -315,7 +332,7 @@ final class ShardRouter {
     /** Refuses a command for a shard that the client has selected, if its keys belong to another shard. */
     @Nullable
     String refusal(int shard, Command command) {
-        CommandSpec spec = machine().commands().spec(command);
+        CommandSpec spec = home.machine().commands().spec(command);
         int slot = spec == null ? CommandSlots.NONE : CommandSlots.of(spec, command);
         if (slot == CommandSlots.NONE || (slot >= 0 && HashSlot.shardOf(slot, routes.count()) == shard)) {
             return null;

@@ -1,27 +1,21 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One client's routes to the shards and to the default group. Guarded by the {@link RouterLock}. */
 final class ShardRoutes {
-    /** A command for one group, as a part of a client's command. */
-    record Part(GroupRoute route, Command command) {}
-
     final RouteContext context;
     final GroupRoute home;
     final CommandGate gate;
@@ -118,54 +112,34 @@ final class ShardRoutes {
         }
     }
 
-    List<Part> parts(List<Integer> shards, Command command) {
-        return shards.stream().map(shard -> new Part(route(shard), command)).toList();
+    List<GroupRoute> routes(List<Integer> shards) {
+        return shards.stream().map(this::route).toList();
     }
 
-    /** Sends the parts, and passes on their replies, in the same order, once all have arrived. */
-    void gather(RoutedCommand request, List<Part> parts, Consumer<List<RecordedOutput>> then) {
+    /** Returns the routes to the default group and to the shards. */
+    List<GroupRoute> withHome(List<Integer> shards) {
+        return Stream.concat(Stream.of(home), routes(shards).stream()).toList();
+    }
+
+    /** Sends each group its part of a command, and passes on the replies, in the same order, once all have arrived. */
+    void gather(
+            RoutedCommand request,
+            List<GroupRoute> groups,
+            IntFunction<Command> parts,
+            Consumer<List<RecordedOutput>> then) {
         Map<Integer, RecordedOutput> replies = new TreeMap<>();
-        if (parts.isEmpty()) {
+        if (groups.isEmpty()) {
             then.accept(List.of());
         }
-        for (int i = 0; i < parts.size(); i++) {
+        for (int i = 0; i < groups.size(); i++) {
             int number = i;
-            send(parts.get(i).route(), request.part(parts.get(i).command(), reply -> {
+            send(groups.get(i), request.part(parts.apply(i), reply -> {
                 context.output().consume(reply);
                 replies.put(number, reply.output());
-                if (replies.size() == parts.size()) {
+                if (replies.size() == groups.size()) {
                     then.accept(List.copyOf(replies.values()));
                 }
             }));
         }
-    }
-
-    /**
-     * Sends the parts, and answers with the merged results, or with an error if a part has failed.
-     *
-     * @param isWrite whether a part that succeeds has an effect, so that a partial failure has an unknown outcome
-     */
-    void merge(RoutedCommand request, List<Part> parts, boolean isWrite, BiConsumer<List<Result>, Reply> respond) {
-        gather(request, parts, replies -> {
-            List<String> errors = replies.stream()
-                    .map(reply -> ReplyCodec.errorOf(reply.bytes()))
-                    .filter(Objects::nonNull)
-                    .toList();
-            String unknown = errors.stream()
-                    .filter(error -> error.startsWith("UNKNOWN "))
-                    .findAny()
-                    .orElse(null);
-            if (errors.isEmpty()) {
-                List<Result> results =
-                        replies.stream().map(RecordedOutput::decode).toList();
-                request.answer(reply -> respond.accept(results, reply));
-            } else if (unknown != null) {
-                request.fail(unknown);
-            } else if (isWrite && errors.size() < replies.size()) {
-                request.fail("UNKNOWN the command has taken effect in some shards only: " + errors.get(0));
-            } else {
-                request.fail(errors.get(0));
-            }
-        });
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HashSlot;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * One call of {@code SCAN} in a cluster with shards. The shards are scanned one after the other; the lowest bits of the cursor
+ * One call of a command with {@code request_policy:cursor} in a cluster with shards. The shards are scanned one after the other; the lowest bits of the cursor
  * name the shard. The call continues in the next shard while it has too few keys, and later commands wait meanwhile.
  */
 final class ShardScan {
@@ -19,6 +20,7 @@ final class ShardScan {
     private final Command command;
     private final List<Integer> shards;
     private final List<Result> keys = new ArrayList<>();
+    private long count = DEFAULT_COUNT;
 
     /** @param command has valid arguments */
     ShardScan(ShardRoutes routes, RoutedCommand request, Command command) {
@@ -29,8 +31,16 @@ final class ShardScan {
     }
 
     void start() {
-        String text = command.string(0).replaceFirst("^-", "");
-        long cursor = text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
+        long cursor;
+        try {
+            String text = command.string(0).replaceFirst("^-", "");
+            cursor = text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
+        } catch (NumberFormatException e) {
+            throw new CommandException("ERR invalid cursor");
+        }
+        for (int i = 1; i + 1 < command.count(); i += 2) {
+            count = command.is(i, "count") ? command.integer(i + 1) : count;
+        }
         long mask = HashSlot.cursorMask(routes.count());
         int shard = (int) (cursor & mask);
         routes.gate.close();
@@ -50,18 +60,18 @@ final class ShardScan {
         Object[] arguments =
                 IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
         arguments[0] = Long.toUnsignedString(cursor);
-        routes.gather(request, routes.parts(List.of(shard), Command.of("scan", arguments)), replies -> {
+        routes.gather(request, List.of(routes.route(shard)), part -> Command.of(command.name(), arguments), replies -> {
             if (!(replies.get(0).decode() instanceof Result.Array page)) {
                 request.answer(replies.get(0));
                 routes.gate.open();
                 return;
             }
-            keys.addAll(MultiShardCommands.elements(page.elements().get(1)));
+            keys.addAll(MultiShardCommand.elements(page.elements().get(1)));
             long inner = Long.parseUnsignedLong(page.elements().get(0).asString());
             int following = next(shard + 1);
             if (inner != 0) {
                 finish(inner | shard);
-            } else if (following >= 0 && keys.size() >= count()) {
+            } else if (following >= 0 && keys.size() >= count) {
                 finish(following);
             } else {
                 scan(following, 0);
@@ -69,19 +79,11 @@ final class ShardScan {
         });
     }
 
-    private long count() {
-        long count = DEFAULT_COUNT;
-        for (int i = 1; i + 1 < command.count(); i += 2) {
-            count = command.is(i, "count") ? command.integer(i + 1) : count;
-        }
-        return count;
-    }
-
     private void finish(long cursor) {
         request.answer(reply -> {
             reply.array(2);
             reply.text(Long.toUnsignedString(cursor));
-            MultiShardCommands.bulks(keys, reply);
+            MultiShardCommand.write(new Result.Array(keys), reply);
         });
         routes.gate.open();
     }

@@ -1,6 +1,8 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
@@ -16,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * commands such as {@code PUBLISH} and {@code PING} runs in the default group, where the subscribers are.
  */
 final class ShardedTransaction {
-    private static final Command MULTI = Command.of("multi");
-    private static final Command UNWATCH = Command.of("unwatch");
-
     /** The commands since {@code MULTI}. */
     private static final class QueuedCommands {
         final List<Command> commands = new ArrayList<>();
@@ -69,9 +68,14 @@ final class ShardedTransaction {
     /** Forgets the queued commands and the watched keys. The default group's channel is told separately. */
     void discard(RoutedCommand request) {
         if (watched != null) {
-            routes.sendUnseen(watched, request, UNWATCH);
+            routes.sendUnseen(watched, request, commandFor(TransactionRole.UNWATCH));
         }
         clear();
+    }
+
+    private Command commandFor(TransactionRole role) {
+        CommandTable table = routes.context.home().machine().commands();
+        return Command.of(Objects.requireNonNull(table.nameWithTips(tips -> tips.transaction() == role)));
     }
 
     private void clear() {
@@ -134,7 +138,7 @@ final class ShardedTransaction {
             discard(exec);
         } else {
             GroupRoute route = routes.routeOf(slot);
-            routes.send(route, exec.part(MULTI, routes.context.output()::consume));
+            routes.send(route, exec.part(commandFor(TransactionRole.BEGIN), routes.context.output()::consume));
             transaction.commands.forEach(
                     command -> routes.send(route, exec.part(command, routes.context.output()::consume)));
             routes.send(route, exec);

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.internal.Glob;
+import dev.huck.raft.api.internal.RedisCommandNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -170,7 +171,7 @@ record AclSelector(
             boolean writes = access.stream().anyMatch(WRITE_ACCESS_FLAGS::contains)
                     || (!isDescribed && !spec.flags().contains("readonly"));
             boolean reads = access.isEmpty()
-                    || (access.contains("access") && !VariableKeyAccess.isSetWithoutGet(access, command));
+                    || (access.contains("access") && !RedisCommandNames.isSetWithoutGet(access, command));
             for (int place : where.places(command)) {
                 if (!allows(command.bytes(place), reads, writes)) {
                     return new AclDenial(AclDenial.Reason.KEY, Latin1Strings.of(command.bytes(place)), place);

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.catalog;
 
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import java.util.Collection;
@@ -46,14 +47,14 @@ public final class CommandInfoReply {
         reply.integer(spec.arity().redis());
         writeSortedSet(
                 spec.flags().stream()
-                        .filter(flag -> !INTERNAL_FLAGS.contains(flag))
+                        .filter(flag -> !INTERNAL_FLAGS.contains(flag) && !CommandTips.isTip(flag))
                         .toList(),
                 reply);
         reply.integer(spec.firstKey());
         reply.integer(spec.lastKey());
         reply.integer(spec.keyStep());
         writeSortedSet(spec.allCategories(), reply);
-        reply.array(0); // The command has no tips for cluster clients.
+        reply.array(0); // The tips are for the node's router, not for cluster clients.
         reply.array(spec.keySpecs().size());
         spec.keySpecs().forEach(keys -> writeKeySpec(keys, reply));
         write(all.subcommands(spec), all, reply);

@@ -8,7 +8,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.core.server.acl.VariableKeyAccess;
+import dev.huck.raft.api.internal.RedisCommandNames;
 import dev.huck.raft.core.server.catalog.CommandCatalog;
 import dev.huck.raft.core.server.catalog.CommandDocsReply;
 import dev.huck.raft.core.server.catalog.CommandInfoReply;
@@ -160,7 +160,7 @@ final class CommandIntrospectionCommands {
                 found.clear(); // The number of keys is wrong.
                 break;
             }
-            boolean overwrites = VariableKeyAccess.isSetWithoutGet(keys.access(), asked);
+            boolean overwrites = RedisCommandNames.isSetWithoutGet(keys.access(), asked);
             for (int position : positions) {
                 found.add(new KeyAccess(asked.bytes(position), overwrites ? Set.of("OW", "update") : keys.access()));
             }

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTips.RequestPolicy;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
@@ -295,6 +296,10 @@ final class RedisClusterCommands {
         if (slot < 0 || slot >= HashSlot.COUNT) {
             throw new CommandException("ERR Invalid slot");
         }
-        asking.answerLater(() -> new SlotKeyCounter(clients.get(), (int) slot).start(), command);
+        String scan = asking.machine().commands().nameWithTips(tips -> tips.request() == RequestPolicy.CURSOR);
+        if (scan == null) {
+            throw new CommandException("ERR this program has no command with request_policy:cursor to list its keys");
+        }
+        asking.answerLater(() -> new SlotKeyCounter(clients.get(), scan, (int) slot).start(), command);
     }
 }

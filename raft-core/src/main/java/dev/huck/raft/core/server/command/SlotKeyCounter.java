@@ -9,26 +9,29 @@ import dev.huck.raft.api.internal.HashSlot;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Counts the keys of a hash slot with the state machine's {@code SCAN} command, so that other commands can run between
+ * Counts the keys of a hash slot with the state machine's cursor command, so that other commands can run between
  * the batches.
  */
 final class SlotKeyCounter {
     private static final String SCAN_COUNT = "1000";
 
     private final Client client;
+    private final String scan;
     private final int slot;
     /** The keys found so far; a set, because a scan may return a key more than once. */
     private final Set<ByteBuffer> found = new HashSet<>();
 
     private final CompletableFuture<Consumer<Reply>> done = new CompletableFuture<>();
 
-    SlotKeyCounter(Client client, int slot) {
+    SlotKeyCounter(Client client, String scan, int slot) {
+        this.scan = scan.toUpperCase(Locale.ROOT);
         this.client = client;
         this.slot = slot;
     }
@@ -40,7 +43,7 @@ final class SlotKeyCounter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
     private void scan(String cursor) {
-        client.send(Consistency.LOW, Command.of("SCAN", cursor, "COUNT", SCAN_COUNT))
+        client.send(Consistency.LOW, Command.of(scan, cursor, "COUNT", SCAN_COUNT))
                 .whenComplete((result, failure) -> {
                     if (failure == null
                             && result instanceof Result.Array page
@@ -56,7 +59,7 @@ final class SlotKeyCounter {
                     } else if (result instanceof Result.Error error) {
                         end(reply -> reply.error(error.message()));
                     } else {
-                        end(reply -> reply.error("ERR this program's SCAN does not list keys as Redis does"));
+                        end(reply -> reply.error("ERR this program's " + scan + " does not list keys as Redis does"));
                     }
                 });
     }
