@@ -6,13 +6,13 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.group.routing.ConnectionRouter;
 import dev.huck.raft.core.group.routing.GroupLocator;
-import dev.huck.raft.core.group.routing.ShardLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupHost implements GroupContext, RouterFactory, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
-    private final ShardLocator shards = new NodeShards(this);
     private final AtomicLong version = new AtomicLong();
     private volatile @Nullable GroupNode node;
     private volatile @Nullable GroupRuntime runtime;
@@ -49,7 +48,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
      * @throws IOException if the folders of the replicas can't be listed
      */
     public synchronized void attach(GroupNode attached) throws IOException {
-        ShardSetup.check(attached);
+        ShardSetup.check(attached.options(), attached.home().context().machine(), attached.engine().maxReplicasPerNode());
         folders = attached.environment().replicaFolders();
         node = attached;
         GroupMonitor created = new GroupMonitor(this, attached, folders);
@@ -196,7 +195,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
 
     @Override
     public boolean routesToShards() {
-        return shards().count() > 0;
+        return isSharded();
     }
 
     @Override
@@ -253,12 +252,24 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     }
 
     @Override
-    public ShardLocator shards() {
-        return shards;
+    public NodeStatus cluster() {
+        return runtime().cluster();
     }
 
-    /** Returns the number of shards. Until the directory has that number, it is taken from the node's options. */
-    int shardCount() {
+    @Override
+    public @Nullable NodeStatus replicaStatus(String group) {
+        RunningReplica running = replica(group);
+        return running == null ? null : running.node().status();
+    }
+
+    @Override
+    public CompletionStage<Void> awaitSharedState() {
+        return runtime().admin.awaitSharedState();
+    }
+
+    /** Until the directory has the number, it is taken from the node's options. */
+    @Override
+    public int shardCount() {
         GroupNode started = node;
         int recorded = directory().shards().count();
         return recorded > 0 || started == null ? recorded : started.options().shards();

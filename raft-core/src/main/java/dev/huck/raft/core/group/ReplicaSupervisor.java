@@ -4,6 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.group.placement.PlacementController;
+import dev.huck.raft.core.group.placement.ShardPlanner;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -89,8 +90,8 @@ final class ReplicaSupervisor {
         this.registry = registry;
         this.afterPass = afterPass;
         this.controller = new PlacementController(
-                directory, node.options().joinTimeout(), node.engine().maxReplicasPerNode(), this::wake);
-        this.shardSetup = new ShardSetup(node, directory, this::wake);
+                directory, node.options().joinTimeout(), (current, voters) -> ShardPlanner.next(current, voters, node.engine().maxReplicasPerNode()), this::wake);
+        this.shardSetup = new ShardSetup(node.options(), node.home().context().group(), directory, new BackgroundStep(directory, this::wake), node.failed());
         this.firstRead = new BackgroundStep(directory, this::wake);
         this.lossReport = new BackgroundStep(directory, this::wake);
     }

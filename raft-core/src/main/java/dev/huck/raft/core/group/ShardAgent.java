@@ -10,7 +10,9 @@ import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ShardTable;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +24,16 @@ import java.util.concurrent.CompletionStage;
  * {@code MONITOR} clients. Used on the thread for groups.
  */
 final class ShardAgent {
-    private final RunningReplica home;
-    private final RunningReplica replica;
+    /** The server of one replica. */
+    record Server(SharedConnectionContext context, StateMachineRunner runner) {}
+
+    private final Server home;
+    private final Server replica;
     private final DirectoryClient directory;
     private final BackgroundStep copy;
     private final LocalClient publisher;
 
-    ShardAgent(RunningReplica home, RunningReplica replica, int shard, DirectoryClient directory, Runnable wake) {
+    ShardAgent(Server home, Server replica, CompletionStage<Void> stopped, int shard, DirectoryClient directory, Runnable wake) {
         this.home = home;
         this.replica = replica;
         this.directory = directory;
@@ -42,7 +47,7 @@ final class ShardAgent {
                         .execute(() -> {}));
         replica.runner()
                 .execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
-        replica.stopped().whenComplete((stopped, failure) -> {
+        stopped.whenComplete((done, failure) -> {
             unshare.run();
             publisher.close();
         });

@@ -1,43 +1,51 @@
 package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.connection.GroupContext;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** Records this node's options about shards in the directory. Used on the thread for groups. */
 final class ShardSetup {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    private final GroupNode node;
+    private final Options options;
+    private final GroupContext home;
+    private final Consumer<Throwable> stopNode;
     private final DirectoryClient directory;
     private final BackgroundStep step;
     private boolean hasCompared;
 
-    ShardSetup(GroupNode node, DirectoryClient directory, Runnable wake) {
-        this.node = node;
+    ShardSetup(Options options, GroupContext home, DirectoryClient directory, BackgroundStep step, Consumer<Throwable> stopNode) {
+        this.options = options;
+        this.home = home;
+        this.stopNode = stopNode;
         this.directory = directory;
-        this.step = new BackgroundStep(directory, wake);
+        this.step = step;
     }
 
     /** Refuses options that this program or engine can't follow. */
-    static void check(GroupNode node) {
-        int shards = node.options().shards();
-        if (shards > 0 && node.home().context().machine().sharding() == null) {
+    static void check(Options options, Machine machine, int maxShards) {
+        int shards = options.shards();
+        if (shards > 0 && machine.sharding() == null) {
             throw new HuckException.StartFailed(
                     "ERR this program's state machine can't be sharded: omit --shards", null);
         }
-        if (shards > node.engine().maxReplicasPerNode()) {
+        if (shards > maxShards) {
             throw new HuckException.StartFailed(
-                    "ERR this engine supports at most " + node.engine().maxReplicasPerNode() + " shards", null);
+                    "ERR this engine supports at most " + maxShards + " shards", null);
         }
     }
 
     void reconcile(GroupDirectory current, String self) {
-        int wanted = node.options().shards();
+        int wanted = options.shards();
         if (!step.isIdle()) {
             return;
         }
@@ -50,18 +58,18 @@ final class ShardSetup {
             }
             hasCompared = true;
             if (current.shards().clusterPorts().getOrDefault(self, 0)
-                    != node.options().clusterPort()) {
+                    != options.clusterPort()) {
                 step.start(directory.write(
-                        DirectoryCommands.clusterPort(self, node.options().clusterPort())));
+                        DirectoryCommands.clusterPort(self, options.clusterPort())));
             }
         } else if (wanted > 0) {
             step.start(directory
-                    .onThread(node.engine()
+                    .onThread(home
                             .requireSupport()
                             .thenCompose(supported -> directory.write(DirectoryCommands.shards(wanted))))
                     .whenComplete((written, failure) -> {
                         if (failure instanceof HuckException.Rejected) {
-                            node.failed()
+                            stopNode
                                     .accept(new HuckException.StartFailed(
                                             failure.getMessage()
                                                     + ". Omit --shards, or create a new cluster and import the data",

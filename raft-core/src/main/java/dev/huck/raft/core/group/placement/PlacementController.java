@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,7 +26,7 @@ public final class PlacementController {
     private final DirectoryClient directory;
     private final BackgroundStep step;
     private final long creationTimeoutNanos;
-    private final int maxReplicasPerNode;
+    private final BiFunction<GroupDirectory, List<String>, @Nullable Command> shardPlanner;
 
     /** The groups that are being created, by id. */
     private final Map<Long, Creation> creations = new TreeMap<>();
@@ -39,10 +40,13 @@ public final class PlacementController {
     /** The state of a group's creation, and since when that state has not changed. */
     private record Creation(GroupRecord group, long since) {}
 
-    /** @param wake asks for another call of {@link #reconcile} */
+    /**
+     * @param shardPlanner returns the shards' next change, given the voters that respond; null for none
+     * @param wake asks for another call of {@link #reconcile}
+     */
     public PlacementController(
-            DirectoryClient directory, Duration creationTimeout, int maxReplicasPerNode, Runnable wake) {
-        this.maxReplicasPerNode = maxReplicasPerNode;
+            DirectoryClient directory, Duration creationTimeout, BiFunction<GroupDirectory, List<String>, @Nullable Command> shardPlanner, Runnable wake) {
+        this.shardPlanner = shardPlanner;
         this.directory = directory;
         this.step = new BackgroundStep(directory, wake);
         this.creationTimeoutNanos = creationTimeout.toNanos();
@@ -86,7 +90,7 @@ public final class PlacementController {
                 .filter(member -> member.voter() && !directory.cluster().isUnresponsive(member.storeId()))
                 .map(MemberInfo::id)
                 .toList();
-        Command forShards = current.isSharded() ? ShardPlanner.next(current, voters, maxReplicasPerNode) : null;
+        Command forShards = current.isSharded() ? shardPlanner.apply(current, voters) : null;
         if (forShards != null) {
             return forShards;
         }

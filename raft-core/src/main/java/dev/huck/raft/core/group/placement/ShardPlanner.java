@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the shards of a new cluster, and gives them more replicas as nodes join. Pure. */
-final class ShardPlanner {
+public final class ShardPlanner {
     private static final int REPLICAS = 3;
 
     private ShardPlanner() {}
@@ -24,7 +24,7 @@ final class ShardPlanner {
      * @param voters the ids of the default group's voters that respond
      * @param limit the maximum number of replicas on one node
      */
-    static @Nullable Command next(GroupDirectory directory, List<String> voters, int limit) {
+    public static @Nullable Command next(GroupDirectory directory, List<String> voters, int limit) {
         Map<String, Integer> counts = directory.replicaCounts();
         List<String> nodes = voters.stream()
                 .filter(node -> !directory.drained().contains(node) && counts.getOrDefault(node, 0) < limit)

@@ -1,17 +1,30 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the sessions of a node where the groups are. Thread-safe; never blocks. */
 public interface GroupLocator {
     GroupDirectory directory();
 
-    ShardLocator shards();
+    /** Returns the number of shards; 0 for none. */
+    int shardCount();
+
+    /** Returns a recent status of the default group. */
+    NodeStatus cluster();
+
+    /** Returns the status of this node's replica of a group; null if none runs. */
+    @Nullable
+    NodeStatus replicaStatus(String group);
+
+    /** Returns a stage that fails unless all shards receive the latest shared state in time. */
+    CompletionStage<Void> awaitSharedState();
 
     /** Returns a number that changes whenever {@link #endpoint} may return something else. */
     long version();

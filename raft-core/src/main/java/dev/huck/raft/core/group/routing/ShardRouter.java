@@ -268,11 +268,8 @@ final class ShardRouter {
                 routes.gate.open();
                 return;
             }
-            context.locator()
-                    .shards()
-                    .awaitSharedState()
-                    .thenAccept(isSynced -> routes.gate.open(() -> {
-                        if (isSynced) {
+            context.locator().awaitSharedState().whenComplete((synced, failure) -> routes.gate.open(() -> {
+                        if (failure == null) {
                             request.onAnswer().accept(reply);
                         } else {
                             context.output().consume(reply);

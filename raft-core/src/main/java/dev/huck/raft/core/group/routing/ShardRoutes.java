@@ -1,11 +1,15 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
+import dev.huck.raft.core.model.group.GroupRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -21,7 +25,7 @@ final class ShardRoutes {
     final CommandGate gate;
     final boolean isClusterPort;
 
-    private final ShardLocator locator;
+    private final GroupLocator locator;
     private final Map<Integer, GroupRoute> routes = new ConcurrentSkipListMap<>();
     private boolean hasInputEnded;
     private int unanswered;
@@ -32,11 +36,11 @@ final class ShardRoutes {
         this.home = home;
         this.gate = gate;
         this.isClusterPort = context.home().isOnClusterPort();
-        this.locator = context.locator().shards();
+        this.locator = context.locator();
     }
 
     int count() {
-        return locator.count();
+        return locator.shardCount();
     }
 
     GroupRoute route(int shard) {
@@ -70,14 +74,34 @@ final class ShardRoutes {
 
     /** Returns the shards that a command without keys covers. A cluster client sends such a command to every node. */
     List<Integer> covered() {
-        return isClusterPort ? all().stream().filter(locator::leads).toList() : all();
+        return isClusterPort ? all().stream().filter(this::leads).toList() : all();
     }
 
-    /** Returns the error that sends a cluster client to the slot's leader; null if this node serves the slot. */
+    private boolean leads(int shard) {
+        GroupRecord group = locator.directory().shard(shard);
+        return group != null && group.leader().node().equals(locator.cluster().id());
+    }
+
+    /**
+     * Returns the error that sends a cluster client to the slot's leader; null if this node serves the slot. A node whose replica
+     * knows better than the directory serves the client itself. So clients are neither sent to a leader that has just failed,
+     * nor back and forth while the directory lags.
+     */
     @Nullable
     String redirect(int slot) {
-        String address = isClusterPort && slot >= 0 ? locator.redirect(HashSlot.shardOf(slot, count())) : null;
-        return address == null ? null : "MOVED " + slot + " " + address;
+        GroupRecord group = isClusterPort && slot >= 0 ? locator.directory().shard(HashSlot.shardOf(slot, count())) : null;
+        if (group == null || group.leader().node().equals(locator.cluster().id())) {
+            return null;
+        }
+        NodeStatus replica = locator.replicaStatus(group.name());
+        Map<String, Integer> ports = locator.directory().shards().clusterPorts();
+        return locator.cluster().members().stream()
+                .filter(member -> member.id().equals(group.leader().node()))
+                .filter(leader -> replica == null || replica.leader().equals(Optional.of(leader.address())))
+                .findAny()
+                .flatMap(leader -> HostPort.parse(leader.address()))
+                .map(at -> "MOVED " + slot + " " + at.host() + ":" + ports.getOrDefault(group.leader().node(), at.port()))
+                .orElse(null);
     }
 
     void inputEnded() {
