@@ -9,6 +9,7 @@ import dev.huck.raft.core.group.connection.ReplicaEndpoint;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.group.placement.GroupLeaderAgent;
+import dev.huck.raft.core.group.shard.ShardAgent;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;

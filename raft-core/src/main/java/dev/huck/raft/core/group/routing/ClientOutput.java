@@ -19,17 +19,17 @@ import org.slf4j.Logger;
  * Sends the output of all groups to one client, and applies backpressure in both directions. Guarded by its {@link RouterLock},
  * unless stated otherwise.
  */
-final class ClientOutput {
+public final class ClientOutput {
     private static final Logger LOG = EngineLogger.of(ClientOutput.class);
 
     /** The memory of a command beside its bytes, in the router and in its channel. */
     private static final int COMMAND_OVERHEAD_BYTES = 256 + QueuedClientCommand.OVERHEAD;
 
-    final RouterLock lock = new RouterLock(this::afterEvents);
-    final ReplyMerger merger = new ReplyMerger();
+    public final RouterLock lock = new RouterLock(this::afterEvents);
+    public final ReplyMerger merger = new ReplyMerger();
 
     /** Thread-safe. */
-    final ConnectionBackpressure backpressure;
+    public final ConnectionBackpressure backpressure;
 
     private final ClientConnection client;
     private final long maxWaitingBytes;
@@ -51,14 +51,14 @@ final class ClientOutput {
     private boolean isDisconnecting;
     private volatile boolean isClosed;
 
-    ClientOutput(SwitchableConnection connection, ClientMemoryBudget budget) {
+    public ClientOutput(SwitchableConnection connection, ClientMemoryBudget budget) {
         this.client = connection.client();
         this.backpressure = new ConnectionBackpressure(budget, connection::setRouterReading);
         this.maxWaitingBytes = budget.connectionLimit();
     }
 
     /** Reserves a command's memory, for all channels, and the place of its reply. Returns null if the budget is used up. */
-    ReplyMerger.@Nullable Slot reserve(Command command) {
+    public ReplyMerger.@Nullable Slot reserve(Command command) {
         long bytes = COMMAND_OVERHEAD_BYTES + command.heldBytes();
         long array = command.heldBytes() - command.ownBytes();
         ReplyMerger.Slot sharing =
@@ -77,7 +77,7 @@ final class ClientOutput {
     }
 
     /** Returns when the current batch of the client's commands began. */
-    long batchTime(RouteContext context) {
+    public long batchTime(RouteContext context) {
         if (batchTime == 0) {
             batchTime = context.now();
         }
@@ -85,7 +85,7 @@ final class ClientOutput {
     }
 
     /** Passes the batch on. Connection's thread only, without the lock. */
-    void endBatch() {
+    public void endBatch() {
         lock.post(() -> {
             batchTime = 0;
             lastCommand = null;
@@ -94,32 +94,32 @@ final class ClientOutput {
     }
 
     /** Flushes a connection at the end of the current batch. */
-    void touch(GroupConnection connection) {
+    public void touch(GroupConnection connection) {
         touched.add(connection);
     }
 
     /** Closes the client's connection after the replies that are ready. */
-    void disconnect() {
+    public void disconnect() {
         isDisconnecting = true;
     }
 
     /** Whether no further command may run, because the client has left or is being disconnected. */
-    boolean isEnding() {
+    public boolean isEnding() {
         return isDisconnecting || isClosed;
     }
 
     /** Whether the client has left. */
-    boolean isClosed() {
+    public boolean isClosed() {
         return isClosed;
     }
 
     /** Discards all further output, because the client has left. */
-    void closed() {
+    public void closed() {
         isClosed = true;
     }
 
     /** Called when the client has read enough. Thread-safe. */
-    void writable() {
+    public void writable() {
         lock.post(() -> {});
     }
 
@@ -169,7 +169,7 @@ final class ClientOutput {
     }
 
     /** Lets the item's group send further output, as soon as the client reads. */
-    void consume(ReplyMerger.Item item) {
+    public void consume(ReplyMerger.Item item) {
         GroupConnection source = item.source();
         if (source != null) {
             unconsumed.merge(source, item.output().cost(), Long::sum);

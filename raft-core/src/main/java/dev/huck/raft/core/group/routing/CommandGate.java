@@ -3,21 +3,21 @@ package dev.huck.raft.core.group.routing;
 import java.util.ArrayDeque;
 
 /** Holds a connection's commands back while an earlier command decides how they are routed. Guarded by the {@link RouterLock}. */
-final class CommandGate {
+public final class CommandGate {
     private final RouterLock lock;
     private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
     private boolean isClosed;
 
-    CommandGate(RouterLock lock) {
+    public CommandGate(RouterLock lock) {
         this.lock = lock;
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return isClosed;
     }
 
     /** Runs a task at once, or after the earlier tasks when the gate opens. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         if (isClosed) {
             delayed.add(task);
         } else {
@@ -25,17 +25,17 @@ final class CommandGate {
         }
     }
 
-    void close() {
+    public void close() {
         isClosed = true;
     }
 
     /** Opens the gate after the current event. Thread-safe. */
-    void open() {
+    public void open() {
         open(() -> {});
     }
 
     /** Like {@link #open()}, with a task that runs before the delayed tasks and may close the gate again. */
-    void open(Runnable first) {
+    public void open(Runnable first) {
         lock.post(() -> {
             isClosed = false;
             first.run();
@@ -46,7 +46,7 @@ final class CommandGate {
     }
 
     /** Runs all delayed tasks, because the client has left. */
-    void flush() {
+    public void flush() {
         while (!delayed.isEmpty()) {
             delayed.remove().run();
         }

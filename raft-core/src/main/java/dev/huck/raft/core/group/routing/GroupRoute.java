@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * One client's way to one group. It holds commands while the group can't be reached, and changes to another replica only when
  * the previous replica has answered everything, so commands take effect in order. Guarded by the {@link RouterLock}.
  */
-final class GroupRoute {
+public final class GroupRoute {
     /** The id of a group that is known only by its name so far. */
-    static final long UNRESOLVED = -1;
+    public static final long UNRESOLVED = -1;
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int MAX_RETRY_FACTOR = 10;
@@ -70,7 +70,7 @@ final class GroupRoute {
     private volatile boolean hasState;
     private volatile boolean mayBeBlocked;
 
-    GroupRoute(RouteContext context, String name, long id) {
+    public GroupRoute(RouteContext context, String name, long id) {
         this.context = context;
         this.output = context.output();
         this.name = name;
@@ -78,25 +78,25 @@ final class GroupRoute {
     }
 
     /** Returns a route whose commands wait until the shard has been created. */
-    static GroupRoute toShard(RouteContext context, int shard) {
+    public static GroupRoute toShard(RouteContext context, int shard) {
         GroupRoute route = new GroupRoute(context, ShardTable.groupOf(shard), UNRESOLVED);
         route.shard = shard;
         return route;
     }
 
     /** Returns a route to whichever group has the name, for an in-process client, which can't connect again. */
-    static GroupRoute toName(RouteContext context, String name) {
+    public static GroupRoute toName(RouteContext context, String name) {
         GroupRoute route = new GroupRoute(context, name, UNRESOLVED);
         route.followsName = true;
         return route;
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /** Connects this route permanently to the default group's channel, and returns that connection. */
-    LocalGroupConnection connectHome(GroupChannel channel, Consumer<RecordingConnection> switcher) {
+    public LocalGroupConnection connectHome(GroupChannel channel, Consumer<RecordingConnection> switcher) {
         Link home = new Link(null);
         RecordingConnection recording = new RecordingConnection(context.client(), home);
         LocalGroupConnection connection = new LocalGroupConnection(channel, recording, closed -> {});
@@ -108,8 +108,7 @@ final class GroupRoute {
     }
 
     /** Returns a state machine of the group's kind, for its command table; null if the kind is unknown. */
-    @Nullable
-    Machine prototype() {
+    public @Nullable Machine prototype() {
         if (prototype == null) {
             GroupRecord group = context.locator().directory().group(name);
             prototype = group == null ? null : context.locator().prototype(group.kind());
@@ -118,27 +117,27 @@ final class GroupRoute {
     }
 
     /** Returns the highest log index that the group's replies have reflected. Thread-safe. */
-    long seenIndex() {
+    public long seenIndex() {
         return seenIndex;
     }
 
     /** Whether the client has a transaction or a subscription in the group. Thread-safe. */
-    boolean hasState() {
+    public boolean hasState() {
         return hasState;
     }
 
     /** Whether the oldest unanswered command is a blocking command. Thread-safe. */
-    boolean mayBeBlocked() {
+    public boolean mayBeBlocked() {
         return mayBeBlocked;
     }
 
     /** Whether the route has neither commands nor a connection. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return held.isEmpty() && link == null && predecessor == null;
     }
 
     /** Orders this new route's commands after those that the client sent when it had selected the group before. */
-    void follow(GroupRoute previous) {
+    public void follow(GroupRoute previous) {
         predecessor = previous;
         previous.successor = this;
         previous.handOverIfIdle();
@@ -154,7 +153,7 @@ final class GroupRoute {
         }
     }
 
-    void add(RoutedCommand request) {
+    public void add(RoutedCommand request) {
         if (output.isClosed()) {
             request.fail("ERR the client has left");
             return;
@@ -163,25 +162,25 @@ final class GroupRoute {
         advance();
     }
 
-    CompletionStage<Boolean> unblock(boolean withError) {
+    public CompletionStage<Boolean> unblock(boolean withError) {
         return link == null
                 ? CompletableFuture.completedFuture(false)
                 : link.connection().unblock(withError);
     }
 
-    void inputEnded() {
+    public void inputEnded() {
         hasInputEnded = true;
         advance();
     }
 
     /** Leaves the group once all commands are answered. */
-    void closeWhenIdle() {
+    public void closeWhenIdle() {
         isClosing = true;
         advance();
     }
 
     /** Leaves the group at once, because the client has disconnected. */
-    void close() {
+    public void close() {
         Link last = link;
         disconnect();
         if (last != null) {

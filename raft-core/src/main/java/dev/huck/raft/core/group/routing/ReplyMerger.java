@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
  * Puts the output of several groups into the order of the client's commands. Guarded by the {@link RouterLock}, except for
  * {@link Batch#writeTo}.
  */
-final class ReplyMerger {
+public final class ReplyMerger {
     /**
      * Something to send to the client.
      *
      * @param source the connection whose flow control counts the output; null for none
      * @param writer writes the output; null if it is a recorded reply or message
      */
-    record Item(RecordedOutput output, @Nullable GroupConnection source, @Nullable Consumer<ClientConnection> writer) {
+    public record Item(RecordedOutput output, @Nullable GroupConnection source, @Nullable Consumer<ClientConnection> writer) {
         /** Returns an item that the client's own node produces. */
-        static Item of(Consumer<ClientConnection> writer) {
+        public static Item of(Consumer<ClientConnection> writer) {
             return new Item(RecordedOutput.empty(RecordedOutput.Type.REPLY), null, writer);
         }
     }
 
     /** The place of one command's reply, with the messages that must precede or follow that reply. */
-    static final class Slot implements Consumer<Item> {
+    public static final class Slot implements Consumer<Item> {
         private long reservedBytes;
         private @Nullable List<Item> before;
         private @Nullable Item reply;
@@ -83,7 +83,7 @@ final class ReplyMerger {
     private long waitingBytes;
 
     /** Adds the place for the next command's reply. */
-    Slot reserve(long reservedBytes) {
+    public Slot reserve(long reservedBytes) {
         Slot slot = new Slot(reservedBytes);
         slots.add(slot);
         return slot;

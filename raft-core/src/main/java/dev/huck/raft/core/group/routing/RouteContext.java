@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param home the channel of the default group
  */
-record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, GroupChannel home) {
-    long now() {
+public record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, GroupChannel home) {
+    public long now() {
         return home.context().clock().getAsLong();
     }
 
-    GroupResolver resolver() {
+    public GroupResolver resolver() {
         return new GroupResolver(home.context(), home.runner());
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when the client sent the command
  * @param onAnswer receives the reply
  */
-record RoutedCommand(
+public record RoutedCommand(
         @Nullable Command command,
         @Nullable ResolvedCommand resolved,
         boolean isReserved,
@@ -32,50 +32,50 @@ record RoutedCommand(
         long since,
         Consumer<ReplyMerger.Item> onAnswer) {
     /** Returns a request of the router itself, which changes the tracking and whose reply is ignored. */
-    static RoutedCommand tracking(ConnectionSettings settings, long since) {
+    public static RoutedCommand tracking(ConnectionSettings settings, long since) {
         return new RoutedCommand(null, null, false, null, ReadOptions.DEFAULT, settings, null, since, ignored -> {});
     }
 
     /** Returns a copy that the channel need not resolve again; with null, a copy that the channel resolves. */
-    RoutedCommand resolvedAs(@Nullable ResolvedCommand result) {
+    public RoutedCommand resolvedAs(@Nullable ResolvedCommand result) {
         return new RoutedCommand(command, result, isReserved, operation, options, settings, slot, since, onAnswer);
     }
 
     /** Returns a copy that passes its reply to another receiver. */
-    RoutedCommand answering(Consumer<ReplyMerger.Item> receiver) {
+    public RoutedCommand answering(Consumer<ReplyMerger.Item> receiver) {
         return new RoutedCommand(command, resolved, isReserved, operation, options, settings, slot, since, receiver);
     }
 
     /** Returns a request with another command, which contributes to the same reply. */
-    RoutedCommand part(Command other, Consumer<ReplyMerger.Item> receiver) {
+    public RoutedCommand part(Command other, Consumer<ReplyMerger.Item> receiver) {
         return new RoutedCommand(other, null, false, null, options, settings, slot, since, receiver);
     }
 
     /** Like {@link #part}, for a call of the default group's channel. */
-    RoutedCommand operating(Consumer<GroupChannel> call, Consumer<ReplyMerger.Item> receiver) {
+    public RoutedCommand operating(Consumer<GroupChannel> call, Consumer<ReplyMerger.Item> receiver) {
         return new RoutedCommand(null, null, false, call, options, settings, slot, since, receiver);
     }
 
     /** Returns a copy with all permissions. */
-    RoutedCommand asOwner() {
+    public RoutedCommand asOwner() {
         return new RoutedCommand(
                 command, null, isReserved, operation, options, settings.asOwner(), slot, since, onAnswer);
     }
 
-    void answer(RecordedOutput reply) {
+    public void answer(RecordedOutput reply) {
         onAnswer.accept(new ReplyMerger.Item(reply, null, null));
     }
 
-    void answer(Consumer<Reply> respond) {
+    public void answer(Consumer<Reply> respond) {
         onAnswer.accept(ReplyMerger.Item.of(client -> respond.accept(client.replies())));
     }
 
     /** Returns a copy whose wait for a replica begins at the given time. */
-    RoutedCommand sentAt(long now) {
+    public RoutedCommand sentAt(long now) {
         return new RoutedCommand(command, resolved, isReserved, operation, options, settings, slot, now, onAnswer);
     }
 
-    void fail(String error) {
+    public void fail(String error) {
         answer(RecordedOutput.error(error));
     }
 }

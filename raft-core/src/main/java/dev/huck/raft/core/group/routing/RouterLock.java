@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Serializes the work for one client: the calls of the connection's thread, and the events of the groups' threads. Only the
  * connection's thread ever waits for the lock. Other threads leave their event to the thread that holds it.
  */
-final class RouterLock {
+public final class RouterLock {
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final Supplier<@Nullable Runnable> afterEvents;
@@ -24,7 +24,7 @@ final class RouterLock {
     }
 
     /** Runs a task of the connection's thread. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         lock.lock();
         try {
             task.run();
@@ -34,7 +34,7 @@ final class RouterLock {
     }
 
     /** Answers a question of the connection's thread. */
-    <T extends @Nullable Object> T call(Supplier<T> question) {
+    public <T extends @Nullable Object> T call(Supplier<T> question) {
         lock.lock();
         try {
             return question.get();
@@ -49,7 +49,7 @@ final class RouterLock {
     }
 
     /** Runs an event with the lock, at once if the lock is free. Thread-safe; never waits. */
-    void post(Runnable event) {
+    public void post(Runnable event) {
         events.add(event);
         runEvents();
     }

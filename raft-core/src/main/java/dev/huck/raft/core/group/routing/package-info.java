@@ -1,2 +1,2 @@
-/** The session of a client that selects groups: sends each command to its group, and puts the replies in order. */
+/** A client's routes to several groups, and the order of their replies. */
 package dev.huck.raft.core.group.routing;

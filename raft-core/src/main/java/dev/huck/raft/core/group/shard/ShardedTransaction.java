@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -6,6 +6,8 @@ import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.group.routing.GroupRoute;
+import dev.huck.raft.core.group.routing.RoutedCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -14,6 +14,10 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.group.routing.GroupRoute;
+import dev.huck.raft.core.group.routing.ReplyMerger;
+import dev.huck.raft.core.group.routing.RouteContext;
+import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.connection.CommandLookup;
 import dev.huck.raft.core.server.connection.GroupChannel;
@@ -25,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the commands of a client that has selected no group, in a cluster with shards. Commands take effect in order within a
- * shard. Messages and changes of shared state also follow all earlier commands. Guarded by the {@link RouterLock}.
+ * shard. Messages and changes of shared state also follow all earlier commands. Guarded by the router's lock.
  */
-final class ShardRouter {
+public final class ShardRouter {
     private static final Command PING = Command.of("ping");
 
     private static final String NOT_IN_TRANSACTION =
@@ -40,7 +44,7 @@ final class ShardRouter {
     private final GroupChannel home;
     private boolean hasReplayedLog;
 
-    ShardRouter(ShardRoutes routes) {
+    public ShardRouter(ShardRoutes routes) {
         this.routes = routes;
         this.context = routes.context;
         this.transaction = new ShardedTransaction(routes);
@@ -62,7 +66,7 @@ final class ShardRouter {
     }
 
     /** Resolves a command, which then needs no further lookup or check of permissions on this node. */
-    void route(RoutedCommand unresolved, Command command) {
+    public void route(RoutedCommand unresolved, Command command) {
         ResolvedCommand resolved = home.using(unresolved.settings()).resolve(command);
         RoutedCommand request = unresolved.resolvedAs(resolved);
         CommandLookup lookup = resolved.lookup();
@@ -307,7 +311,7 @@ final class ShardRouter {
      * Brings the shards' tracking up to date before the client's next command. A shard otherwise does so before its next command, but a
      * client that listens to prefixes may send none.
      */
-    void track(RoutedCommand request) {
+    public void track(RoutedCommand request) {
         TrackingOptions tracking = request.settings().tracking();
         List<GroupRoute> tracked = tracking == null || tracking.prefixes().isEmpty()
                 ? List.copyOf(routes.used())
@@ -322,13 +326,12 @@ final class ShardRouter {
     }
 
     /** Ends the transaction, as {@code RESET} does. */
-    void reset(RoutedCommand request) {
+    public void reset(RoutedCommand request) {
         transaction.discard(request);
     }
 
     /** Refuses a command for a shard that the client has selected, if its keys belong to another shard. */
-    @Nullable
-    String refusal(int shard, Command command) {
+    public @Nullable String refusal(int shard, Command command) {
         CommandSpec spec = home.machine().commands().spec(command);
         int slot = spec == null ? CommandSlots.NONE : CommandSlots.of(spec, command);
         if (slot == CommandSlots.NONE || (slot >= 0 && HashSlot.shardOf(slot, routes.count()) == shard)) {

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
  * passes the shard's messages on to the default group, where the subscribers are. The replica also uses the node's slow log and
  * {@code MONITOR} clients. Used on the thread for groups.
  */
-final class ShardAgent {
+public final class ShardAgent {
     /** The server of one replica. */
-    record Server(SharedConnectionContext context, StateMachineRunner runner) {}
+    public record Server(SharedConnectionContext context, StateMachineRunner runner) {}
 
     private final Server home;
     private final Server replica;
@@ -33,7 +33,7 @@ final class ShardAgent {
     private final BackgroundStep copy;
     private final LocalClient publisher;
 
-    ShardAgent(Server home, Server replica, CompletionStage<Void> stopped, int shard, DirectoryClient directory, Runnable wake) {
+    public ShardAgent(Server home, Server replica, CompletionStage<Void> stopped, int shard, DirectoryClient directory, Runnable wake) {
         this.home = home;
         this.replica = replica;
         this.directory = directory;
@@ -66,7 +66,7 @@ final class ShardAgent {
         }
     }
 
-    void reconcile(GroupDirectory current, GroupRecord group, int shard) {
+    public void reconcile(GroupDirectory current, GroupRecord group, int shard) {
         long term = replica.context().replicator().leaderTerm();
         if (term != 0
                 && group.isReady()

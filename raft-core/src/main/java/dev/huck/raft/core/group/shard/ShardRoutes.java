@@ -1,10 +1,15 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
+import dev.huck.raft.core.group.routing.CommandGate;
+import dev.huck.raft.core.group.routing.GroupLocator;
+import dev.huck.raft.core.group.routing.GroupRoute;
+import dev.huck.raft.core.group.routing.RouteContext;
+import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.group.GroupRecord;
 import java.util.Collection;
 import java.util.List;
@@ -18,11 +23,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One client's routes to the shards and to the default group. Guarded by the {@link RouterLock}. */
-final class ShardRoutes {
-    final RouteContext context;
-    final GroupRoute home;
-    final CommandGate gate;
+/** One client's routes to the shards and to the default group. Guarded by the router's lock. */
+public final class ShardRoutes {
+    public final RouteContext context;
+    public final GroupRoute home;
+    public final CommandGate gate;
     final boolean isClusterPort;
 
     private final GroupLocator locator;
@@ -31,7 +36,7 @@ final class ShardRoutes {
     private int unanswered;
     private @Nullable Runnable whenAnswered;
 
-    ShardRoutes(RouteContext context, GroupRoute home, CommandGate gate) {
+    public ShardRoutes(RouteContext context, GroupRoute home, CommandGate gate) {
         this.context = context;
         this.home = home;
         this.gate = gate;
@@ -39,11 +44,11 @@ final class ShardRoutes {
         this.locator = context.locator();
     }
 
-    int count() {
+    public int count() {
         return locator.shardCount();
     }
 
-    GroupRoute route(int shard) {
+    public GroupRoute route(int shard) {
         GroupRoute route = routes.get(shard);
         if (route == null) {
             route = GroupRoute.toShard(context, shard);
@@ -64,7 +69,7 @@ final class ShardRoutes {
     }
 
     /** Returns the routes that the client has used. Thread-safe. */
-    Collection<GroupRoute> used() {
+    public Collection<GroupRoute> used() {
         return routes.values();
     }
 
@@ -104,7 +109,7 @@ final class ShardRoutes {
                 .orElse(null);
     }
 
-    void inputEnded() {
+    public void inputEnded() {
         hasInputEnded = true;
         routes.values().forEach(GroupRoute::inputEnded);
     }
@@ -127,7 +132,7 @@ final class ShardRoutes {
     }
 
     /** Runs a task, before any later command, once the shards have answered all earlier commands. */
-    void afterEarlierCommands(Runnable task) {
+    public void afterEarlierCommands(Runnable task) {
         if (unanswered == 0) {
             task.run();
         } else {

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -9,6 +9,15 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.group.connection.LocalGroupConnection;
+import dev.huck.raft.core.group.routing.ClientOutput;
+import dev.huck.raft.core.group.routing.CommandGate;
+import dev.huck.raft.core.group.routing.GroupLocator;
+import dev.huck.raft.core.group.routing.GroupRoute;
+import dev.huck.raft.core.group.routing.ReplyMerger;
+import dev.huck.raft.core.group.routing.RouteContext;
+import dev.huck.raft.core.group.routing.RoutedCommand;
+import dev.huck.raft.core.group.shard.ShardRouter;
+import dev.huck.raft.core.group.shard.ShardRoutes;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.connection.ClientChannels;
@@ -30,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the commands of a client that has selected a group to that group, and the node's commands to the default group.
  * Connection's thread only, unless stated otherwise.
  */
-public final class ConnectionRouter implements ClientChannels {
+final class ConnectionRouter implements ClientChannels {
 
     private static final String BUSY =
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
@@ -61,7 +70,7 @@ public final class ConnectionRouter implements ClientChannels {
      *
      * @param group the group that the client has selected without a command
      */
-    public ConnectionRouter(ClientSession session, GroupLocator locator, String group) {
+    ConnectionRouter(ClientSession session, GroupLocator locator, String group) {
         SwitchableConnection connection = session.connection();
         GroupChannel channel = session.home();
         this.session = session;

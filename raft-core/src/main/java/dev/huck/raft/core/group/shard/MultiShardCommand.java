@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -9,6 +9,8 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.group.routing.GroupRoute;
+import dev.huck.raft.core.group.routing.RoutedCommand;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

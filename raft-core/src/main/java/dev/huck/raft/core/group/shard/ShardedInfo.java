@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import java.util.LinkedHashMap;

@@ -1,9 +1,10 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.group.routing.RoutedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group.routing;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.entry.SessionTag;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the numbers of a client session that a shard must skip. A shard runs a session's commands in the order of their numbers, but
  * gets only the commands for its own keys. A number is skipped only if this connection has seen it go to another shard, so a command
- * that was lost still holds up the later commands of its shard. Guarded by the {@link RouterLock}.
+ * that was lost still holds up the later commands of its shard. Guarded by the router's lock.
  */
 final class SessionGaps {
     /** The most sessions that are tracked. The client of another session gets {@code GAP}, and sends its commands again. */

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.group;
+package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** Records this node's options about shards in the directory. Used on the thread for groups. */
-final class ShardSetup {
+public final class ShardSetup {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final Options options;
@@ -23,7 +23,7 @@ final class ShardSetup {
     private final BackgroundStep step;
     private boolean hasCompared;
 
-    ShardSetup(Options options, GroupContext home, DirectoryClient directory, BackgroundStep step, Consumer<Throwable> stopNode) {
+    public ShardSetup(Options options, GroupContext home, DirectoryClient directory, BackgroundStep step, Consumer<Throwable> stopNode) {
         this.options = options;
         this.home = home;
         this.stopNode = stopNode;
@@ -32,7 +32,7 @@ final class ShardSetup {
     }
 
     /** Refuses options that this program or engine can't follow. */
-    static void check(Options options, Machine machine, int maxShards) {
+    public static void check(Options options, Machine machine, int maxShards) {
         int shards = options.shards();
         if (shards > 0 && machine.sharding() == null) {
             throw new HuckException.StartFailed(
@@ -44,7 +44,7 @@ final class ShardSetup {
         }
     }
 
-    void reconcile(GroupDirectory current, String self) {
+    public void reconcile(GroupDirectory current, String self) {
         int wanted = options.shards();
         if (!step.isIdle()) {
             return;
