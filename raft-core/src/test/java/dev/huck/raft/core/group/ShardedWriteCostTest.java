@@ -1,0 +1,303 @@
+package dev.huck.raft.core.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.core.group.connection.GroupEndpoint;
+import dev.huck.raft.core.group.connection.ReplicaEndpoint;
+import dev.huck.raft.core.group.routing.GroupLocator;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ShardTable;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.server.connection.BuiltInCommandTable;
+import dev.huck.raft.core.server.connection.ClientChannels;
+import dev.huck.raft.core.server.connection.ClientSession;
+import dev.huck.raft.core.server.connection.CommandLookup;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.GroupContext;
+import dev.huck.raft.core.server.connection.RouterFactory;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.TestConnection;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Counts the work of a client's node for a {@code SET} whose shard has a replica on that node. */
+class ShardedWriteCostTest {
+    private static final int VALUE_BYTES = 100_000;
+
+    private final ClientMemoryBudget budget = new ClientMemoryBudget(256 << 20);
+    private final TestConnection connection = new TestConnection(false);
+    private CommandProcessingFixture home;
+    private CommandProcessingFixture shard;
+    private ClientSession session;
+    private int lookups;
+
+    @BeforeEach
+    void connect() throws IOException {
+        home = start("+set ~mine");
+        // On a real node the groups share their users. Here any check in the shard refuses the command, and so is seen.
+        shard = start("-@all");
+        GroupEndpoint endpoint = new ReplicaEndpoint(counting(shard.context, GroupContext.NONE), shard.machines);
+        session = new ClientSession(connection, counting(home.context, new OneShard(endpoint)), home.machines);
+        assertNull(session.login("app", "letmein".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static CommandProcessingFixture start(String rights) throws IOException {
+        CommandProcessingFixture group =
+                new CommandProcessingFixture(Options.builder().build(), SetMachine::new);
+        group.boot();
+        group.machines.start(0);
+        group.manualThread.run();
+        CommandProcessingFixture.TestClient owner = group.connect().send("ACL SETUSER app on >letmein " + rights);
+        commit(group);
+        assertEquals("+OK", owner.received());
+        group.configure(GroupDirectory.MIN_PROTOCOL);
+        group.manualThread.run();
+        return group;
+    }
+
+    private static void commit(CommandProcessingFixture group) {
+        group.manualThread.run();
+        while (!group.loop.submitted.isEmpty()) {
+            group.commitAll();
+            group.manualThread.run();
+        }
+    }
+
+    private void set(String key) {
+        session.submit(Command.of("set", key, new byte[VALUE_BYTES]));
+        session.flush();
+        home.manualThread.run();
+    }
+
+    private String reply() {
+        commit(shard);
+        return connection.received();
+    }
+
+    @Test
+    void setIsLookedUpOnce() {
+        set("mine");
+        assertEquals("+OK", reply());
+        assertEquals(1, lookups);
+    }
+
+    @Test
+    void rightsAreCheckedOnce() {
+        set("mine");
+        assertEquals("+OK", reply());
+        set("yours");
+        assertTrue(reply().startsWith("-NOPERM"));
+        assertEquals(List.of(1L), denials(home));
+        assertEquals(List.of(), denials(shard));
+    }
+
+    private static List<Long> denials(CommandProcessingFixture group) {
+        return group.context.authenticator().log().newest(10).stream().map(entry -> entry.count()).toList();
+    }
+
+    @Test
+    void memoryIsChargedOnceAndReleased() {
+        set("mine");
+        assertEquals(1, Math.round((double) budget.held() / VALUE_BYTES), budget.held() + " bytes");
+        assertEquals("+OK", reply());
+        assertEquals(0, budget.held());
+    }
+
+    /** Returns a copy of a group's context that counts lookups, and uses the node's budget. */
+    private SharedConnectionContext counting(SharedConnectionContext of, GroupContext group) {
+        return new SharedConnectionContext(
+                of.replicator(),
+                of.cluster(),
+                new CountingTable(of.commands()),
+                of.current(),
+                of.authenticator(),
+                of.pubSub(),
+                of.connections(),
+                of.clients(),
+                of.preparer(),
+                budget,
+                of.metrics(),
+                of.counters(),
+                of.clock(),
+                of.wallClock(),
+                group);
+    }
+
+    private final class CountingTable implements BuiltInCommandTable {
+        private final BuiltInCommandTable table;
+
+        CountingTable(BuiltInCommandTable table) {
+            this.table = table;
+        }
+
+        @Override
+        public CommandLookup lookUp(Command command) {
+            lookups++;
+            return table.lookUp(command);
+        }
+
+        @Override
+        public boolean submit(GroupChannel client, Command command) {
+            return table.submit(client, command);
+        }
+
+        @Override
+        public boolean servesWhileFull(Command command) {
+            return table.servesWhileFull(command);
+        }
+
+        @Override
+        public UnaryOperator<Command> groupCommand(String name) {
+            return table.groupCommand(name);
+        }
+    }
+
+    /** A node with one shard, which is ready. */
+    private record OneShard(GroupEndpoint replica) implements GroupContext, RouterFactory, GroupLocator {
+        @Override
+        public boolean routesToShards() {
+            return true;
+        }
+
+        @Override
+        public ClientChannels openRouter(ClientSession session, String group) {
+            return new ConnectionRouter(session, this, group);
+        }
+
+        @Override
+        public GroupDirectory directory() {
+            GroupRecord group = new GroupRecord(
+                    1,
+                    ShardTable.groupOf(0),
+                    "default",
+                    1,
+                    true,
+                    new GroupRecord.Placement(List.of("one"), false, 1),
+                    new GroupRecord.Leadership("one", 1, "one"),
+                    List.of());
+            ShardTable shards = new ShardTable(1, List.of(1L), 1, new TreeMap<>());
+            return new GroupDirectory(2, new TreeMap<>(Map.of(group.name(), group)), new TreeSet<>(), false, 0, shards);
+        }
+
+        @Override
+        public int shardCount() {
+            return 1;
+        }
+
+        @Override
+        public long version() {
+            return 1;
+        }
+
+        @Override
+        public GroupEndpoint endpoint(GroupRecord group, Set<GroupEndpoint> refused) {
+            return replica;
+        }
+
+        @Override
+        public Machine prototype(String kind) {
+            return new SetMachine();
+        }
+
+        @Override
+        public long waitNanos() {
+            throw new AssertionError("the shard is ready");
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable task) {
+            throw new AssertionError("the shard is ready");
+        }
+
+        @Override
+        public NodeStatus cluster() {
+            throw new AssertionError("only for the cluster port");
+        }
+
+        @Override
+        public NodeStatus replicaStatus(String group) {
+            throw new AssertionError("only for the cluster port");
+        }
+
+        @Override
+        public CompletionStage<Void> awaitSharedState() {
+            throw new AssertionError("nothing is shared");
+        }
+    }
+
+    /** Acknowledges {@code SET}, and has no state. */
+    private static final class SetMachine implements Machine, Sharding {
+        private final CommandTable commands = CommandTable.builder()
+                .write("set", Arity.arity(2), (context, command, reply) -> reply.ok(), spec -> spec.keys(1, 1, 1))
+                .build();
+
+        @Override
+        public CommandTable commands() {
+            return commands;
+        }
+
+        @Override
+        public void command(Applier applier, Command command) {
+            commands.dispatch(applier, command);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+
+        @Override
+        public Sharding sharding() {
+            return this;
+        }
+
+        @Override
+        public boolean hasKeys() {
+            return false;
+        }
+
+        @Override
+        public boolean isShared(Command command) {
+            return false;
+        }
+
+        @Override
+        public boolean changesSharedState(Command command) {
+            return false;
+        }
+
+        @Override
+        public Command sharedState(int shard, int shards, int shardsPerNode) {
+            throw new AssertionError("nothing is shared");
+        }
+
+        @Override
+        public void check(Command command) {}
+    }
+}
