@@ -194,11 +194,6 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     }
 
     @Override
-    public boolean routesToShards() {
-        return isSharded();
-    }
-
-    @Override
     public ClientChannels openRouter(ClientSession session, String group) {
         return new ConnectionRouter(session, this, group);
     }

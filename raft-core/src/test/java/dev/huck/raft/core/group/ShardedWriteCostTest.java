@@ -178,7 +178,7 @@ class ShardedWriteCostTest {
     /** A node with one shard, which is ready. */
     private record OneShard(GroupEndpoint replica) implements GroupContext, RouterFactory, GroupLocator {
         @Override
-        public boolean routesToShards() {
+        public boolean isSharded() {
             return true;
         }
 

@@ -117,7 +117,7 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
         if (current instanceof GroupChannel
                 && routers != null
                 && !runner.startup().isStarting()) {
-            boolean needsRouter = (routers.routesToShards() && home.caller().attachment() == null)
+            boolean needsRouter = (context.group().isSharded() && home.caller().attachment() == null)
                     || (command != null && selectsAnotherGroup(command));
             if (needsRouter) {
                 current = routers.openRouter(this, Groups.DEFAULT);

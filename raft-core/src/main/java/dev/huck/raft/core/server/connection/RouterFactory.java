@@ -2,9 +2,6 @@ package dev.huck.raft.core.server.connection;
 
 /** Implemented by the {@link GroupContext} of the default group, whose clients may use the node's other groups. */
 public interface RouterFactory {
-    /** Whether the commands of clients go to shards. */
-    boolean routesToShards();
-
     /**
      * Returns the channels of a client that needs more than the default group.
      *
