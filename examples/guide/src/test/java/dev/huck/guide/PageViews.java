@@ -24,7 +24,11 @@ final class PageViews implements Machine, Sharding {
     private final CommandTable commands = CommandTable.builder()
             .write("view", arity(1), this::view, spec -> spec.keys(1, 1, 1))
             .read("views", atLeast(1), this::views, spec -> spec.keys(1, -1, 1).tips("request_policy:multi_shard"))
-            .read("pages", arity(0), this::pages, spec -> spec.tips("request_policy:all_shards", "response_policy:agg_sum"))
+            .read(
+                    "pages",
+                    arity(0),
+                    this::pages,
+                    spec -> spec.tips("request_policy:all_shards", "response_policy:agg_sum"))
             .write("share", arity(0), (context, command, reply) -> reply.ok(), spec -> spec.flags("internal"))
             .build();
 

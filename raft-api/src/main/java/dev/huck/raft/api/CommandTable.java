@@ -268,7 +268,7 @@ public final class CommandTable {
     }
 
     /**
-     * Finds a command by its {@linkplain #tips tips}.
+     * Finds a command by its {@linkplain #tips(String) tips}.
      *
      * @param wanted tests the tips of each command that has some
      * @return the name of the first such command; null if there is none

@@ -67,7 +67,8 @@
  * <ul>
  *   <li>A {@link DroppedTickHandler} learns that the cluster has dropped a tick that failed on all nodes.
  *   <li>A {@link SchemaAware} state machine describes its writes, so that a node with a conflicting program is refused.
- *   <li>{@link RedisHooks}, {@link Sharding} and {@link KeyListener} serve a state machine that imitates Redis.
+ *   <li>{@link Sharding} and {@link CommandTips} divide a state machine's keys among shards.
+ *   <li>{@link RedisHooks} and {@link KeyListener} serve a state machine that imitates Redis.
  *   <li>The package {@link dev.huck.raft.api.spi} is for authors of log stores, transports and engines.
  * </ul>
  *

@@ -48,7 +48,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
      * @throws IOException if the folders of the replicas can't be listed
      */
     public synchronized void attach(GroupNode attached) throws IOException {
-        ShardSetup.check(attached.options(), attached.home().context().machine(), attached.engine().maxReplicasPerNode());
+        ShardSetup.check(
+                attached.options(),
+                attached.home().context().machine(),
+                attached.engine().maxReplicasPerNode());
         folders = attached.environment().replicaFolders();
         node = attached;
         GroupMonitor created = new GroupMonitor(this, attached, folders);

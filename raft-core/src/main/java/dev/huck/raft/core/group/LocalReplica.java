@@ -136,7 +136,14 @@ final class LocalReplica {
             return;
         }
         if (shardAgent == null) {
-            shardAgent = new ShardAgent(new ShardAgent.Server(supervisor.home().context(), supervisor.home().runner()), new ShardAgent.Server(running.context(), running.runner()), running.stopped(), shard, directory, supervisor::wake);
+            shardAgent = new ShardAgent(
+                    new ShardAgent.Server(
+                            supervisor.home().context(), supervisor.home().runner()),
+                    new ShardAgent.Server(running.context(), running.runner()),
+                    running.stopped(),
+                    shard,
+                    directory,
+                    supervisor::wake);
         }
         shardAgent.reconcile(current, record, shard);
     }

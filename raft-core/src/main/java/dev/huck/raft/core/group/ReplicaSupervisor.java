@@ -91,8 +91,17 @@ final class ReplicaSupervisor {
         this.registry = registry;
         this.afterPass = afterPass;
         this.controller = new PlacementController(
-                directory, node.options().joinTimeout(), (current, voters) -> ShardPlanner.next(current, voters, node.engine().maxReplicasPerNode()), this::wake);
-        this.shardSetup = new ShardSetup(node.options(), node.home().context().group(), directory, new BackgroundStep(directory, this::wake), node.failed());
+                directory,
+                node.options().joinTimeout(),
+                (current, voters) ->
+                        ShardPlanner.next(current, voters, node.engine().maxReplicasPerNode()),
+                this::wake);
+        this.shardSetup = new ShardSetup(
+                node.options(),
+                node.home().context().group(),
+                directory,
+                new BackgroundStep(directory, this::wake),
+                node.failed());
         this.firstRead = new BackgroundStep(directory, this::wake);
         this.lossReport = new BackgroundStep(directory, this::wake);
     }

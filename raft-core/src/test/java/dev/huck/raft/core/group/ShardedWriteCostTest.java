@@ -115,7 +115,9 @@ class ShardedWriteCostTest {
     }
 
     private static List<Long> denials(CommandProcessingFixture group) {
-        return group.context.authenticator().log().newest(10).stream().map(entry -> entry.count()).toList();
+        return group.context.authenticator().log().newest(10).stream()
+                .map(entry -> entry.count())
+                .toList();
     }
 
     @Test

@@ -45,7 +45,10 @@ public final class PlacementController {
      * @param wake asks for another call of {@link #reconcile}
      */
     public PlacementController(
-            DirectoryClient directory, Duration creationTimeout, BiFunction<GroupDirectory, List<String>, @Nullable Command> shardPlanner, Runnable wake) {
+            DirectoryClient directory,
+            Duration creationTimeout,
+            BiFunction<GroupDirectory, List<String>, @Nullable Command> shardPlanner,
+            Runnable wake) {
         this.shardPlanner = shardPlanner;
         this.directory = directory;
         this.step = new BackgroundStep(directory, wake);

@@ -23,7 +23,8 @@ public final class ReplyMerger {
      * @param source the connection whose flow control counts the output; null for none
      * @param writer writes the output; null if it is a recorded reply or message
      */
-    public record Item(RecordedOutput output, @Nullable GroupConnection source, @Nullable Consumer<ClientConnection> writer) {
+    public record Item(
+            RecordedOutput output, @Nullable GroupConnection source, @Nullable Consumer<ClientConnection> writer) {
         /** Returns an item that the client's own node produces. */
         public static Item of(Consumer<ClientConnection> writer) {
             return new Item(RecordedOutput.empty(RecordedOutput.Type.REPLY), null, writer);

@@ -12,6 +12,7 @@ import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -53,11 +54,12 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
     }
 
     private static Result inOrderOfKeys(List<Integer> shardOfKey, List<Integer> shards, List<Result> results) {
-        Map<Integer, Iterator<Result>> values = new TreeMap<>();
-        shards.forEach(
-                shard -> values.put(shard, elements(results.get(values.size())).iterator()));
-        return new Result.Array(
-                shardOfKey.stream().map(values::get).map(Iterator::next).toList());
+        List<Iterator<Result>> values =
+                results.stream().map(each -> elements(each).iterator()).toList();
+        return new Result.Array(shardOfKey.stream()
+                .map(shard ->
+                        values.get(Collections.binarySearch(shards, shard)).next())
+                .toList());
     }
 
     /** Sends the whole command to each of the groups. */

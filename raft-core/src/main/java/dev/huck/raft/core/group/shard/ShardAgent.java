@@ -33,7 +33,13 @@ public final class ShardAgent {
     private final BackgroundStep copy;
     private final LocalClient publisher;
 
-    public ShardAgent(Server home, Server replica, CompletionStage<Void> stopped, int shard, DirectoryClient directory, Runnable wake) {
+    public ShardAgent(
+            Server home,
+            Server replica,
+            CompletionStage<Void> stopped,
+            int shard,
+            DirectoryClient directory,
+            Runnable wake) {
         this.home = home;
         this.replica = replica;
         this.directory = directory;

@@ -272,7 +272,9 @@ public final class ShardRouter {
                 routes.gate.open();
                 return;
             }
-            context.locator().awaitSharedState().whenComplete((synced, failure) -> routes.gate.open(() -> {
+            context.locator()
+                    .awaitSharedState()
+                    .whenComplete((synced, failure) -> routes.gate.open(() -> {
                         if (failure == null) {
                             request.onAnswer().accept(reply);
                         } else {

@@ -94,7 +94,8 @@ public final class ShardRoutes {
      */
     @Nullable
     String redirect(int slot) {
-        GroupRecord group = isClusterPort && slot >= 0 ? locator.directory().shard(HashSlot.shardOf(slot, count())) : null;
+        GroupRecord group =
+                isClusterPort && slot >= 0 ? locator.directory().shard(HashSlot.shardOf(slot, count())) : null;
         if (group == null || group.leader().node().equals(locator.cluster().id())) {
             return null;
         }
@@ -105,7 +106,8 @@ public final class ShardRoutes {
                 .filter(leader -> replica == null || replica.leader().equals(Optional.of(leader.address())))
                 .findAny()
                 .flatMap(leader -> HostPort.parse(leader.address()))
-                .map(at -> "MOVED " + slot + " " + at.host() + ":" + ports.getOrDefault(group.leader().node(), at.port()))
+                .map(at -> "MOVED " + slot + " " + at.host() + ":"
+                        + ports.getOrDefault(group.leader().node(), at.port()))
                 .orElse(null);
     }
 

@@ -23,7 +23,12 @@ public final class ShardSetup {
     private final BackgroundStep step;
     private boolean hasCompared;
 
-    public ShardSetup(Options options, GroupContext home, DirectoryClient directory, BackgroundStep step, Consumer<Throwable> stopNode) {
+    public ShardSetup(
+            Options options,
+            GroupContext home,
+            DirectoryClient directory,
+            BackgroundStep step,
+            Consumer<Throwable> stopNode) {
         this.options = options;
         this.home = home;
         this.stopNode = stopNode;
@@ -39,8 +44,7 @@ public final class ShardSetup {
                     "ERR this program's state machine can't be sharded: omit --shards", null);
         }
         if (shards > maxShards) {
-            throw new HuckException.StartFailed(
-                    "ERR this engine supports at most " + maxShards + " shards", null);
+            throw new HuckException.StartFailed("ERR this engine supports at most " + maxShards + " shards", null);
         }
     }
 
@@ -57,23 +61,19 @@ public final class ShardSetup {
                         wanted);
             }
             hasCompared = true;
-            if (current.shards().clusterPorts().getOrDefault(self, 0)
-                    != options.clusterPort()) {
-                step.start(directory.write(
-                        DirectoryCommands.clusterPort(self, options.clusterPort())));
+            if (current.shards().clusterPorts().getOrDefault(self, 0) != options.clusterPort()) {
+                step.start(directory.write(DirectoryCommands.clusterPort(self, options.clusterPort())));
             }
         } else if (wanted > 0) {
             step.start(directory
-                    .onThread(home
-                            .requireSupport()
+                    .onThread(home.requireSupport()
                             .thenCompose(supported -> directory.write(DirectoryCommands.shards(wanted))))
                     .whenComplete((written, failure) -> {
                         if (failure instanceof HuckException.Rejected) {
-                            stopNode
-                                    .accept(new HuckException.StartFailed(
-                                            failure.getMessage()
-                                                    + ". Omit --shards, or create a new cluster and import the data",
-                                            null));
+                            stopNode.accept(new HuckException.StartFailed(
+                                    failure.getMessage()
+                                            + ". Omit --shards, or create a new cluster and import the data",
+                                    null));
                         }
                     }));
         }
