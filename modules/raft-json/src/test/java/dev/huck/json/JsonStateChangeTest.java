@@ -163,7 +163,8 @@ class JsonStateChangeTest {
                     ScalarConversions.isSameNumber(new BigDecimal(NumberOutput.toString(narrow, true)), narrow),
                     "" + narrow);
         }
-        assertTrue(ScalarConversions.isSameNumber(new BigDecimal("1.9999999999999998E23"), 2e23));
+        String fromJdk17 = "1.9999999999999998E23";
+        assertTrue(ScalarConversions.isSameNumber(new BigDecimal(fromJdk17), Double.valueOf(fromJdk17)));
     }
 
     enum Code {
