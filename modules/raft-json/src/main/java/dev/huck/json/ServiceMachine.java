@@ -9,6 +9,7 @@ import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.SchemaAware;
+import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of a typed service. Subclasses save the state. */
-abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler {
+abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler, TimerOutcomes {
     final ServiceTimers timers;
 
     private final ServiceInterface service;
@@ -136,6 +137,11 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     @Override
     public final void tick(WriteContext context) throws IOException {
         timers.tick(context, commands::run);
+    }
+
+    @Override
+    public final List<Outcome> outcomesOfLastTick() {
+        return timers.outcomesOfLastTick();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.IOException;
@@ -11,7 +12,10 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +30,7 @@ final class ServiceTimers {
             Reply.class.getClassLoader(), new Class<?>[] {Reply.class}, (proxy, method, arguments) -> null);
 
     private final ServiceInterface service;
+    private final List<TimerOutcomes.Outcome> outcomes = new ArrayList<>();
     private TimerQueue queue = new TimerQueue();
 
     ServiceTimers(ServiceInterface service) {
@@ -57,7 +62,8 @@ final class ServiceTimers {
                         "a pending timer, due at " + Instant.EPOCH.plusNanos(timer.due()) + ", calls '" + name
                                 + "', which this program can't run (" + e.getMessage() + "). If the method was renamed,"
                                 + " mark it with @Formerly and its first name. Otherwise keep the method and its"
-                                + " parameters until its timers have run or are cancelled",
+                                + " parameters until its timers have run or are cancelled, and then take a snapshot on"
+                                + " each node, and a backup",
                         e);
             }
         }
@@ -94,6 +100,7 @@ final class ServiceTimers {
 
     /** Runs timers that are due. The timers that those schedule wait for a later tick. */
     void tick(WriteContext context, WriteHandler methods) throws IOException {
+        outcomes.clear();
         int limit = MAX_TIMERS_PER_TICK;
         if (queue.singleTimerTicks() > 0) {
             queue.singleTimerTicks(queue.singleTimerTicks() - 1);
@@ -106,19 +113,27 @@ final class ServiceTimers {
                 return;
             }
             queue.remove(timer.id());
-            run(timer, context, methods);
+            outcomes.add(new TimerOutcomes.Outcome(timer.command(), run(timer, context, methods)));
         }
     }
 
-    private static void run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
+    List<TimerOutcomes.Outcome> outcomesOfLastTick() {
+        return outcomes;
+    }
+
+    /** Returns the call's error; null if it has none. */
+    private static @Nullable String run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
         try {
             methods.run(context, timer.command(), NO_REPLY);
+            return null;
         } catch (UncheckedIOException e) {
             throw e; // This node has failed. It rebuilds its state, which then has the timer again.
         } catch (CommandException e) {
             LOG.warn("{} has failed, and is not repeated: {}", describe(timer, context), e.getMessage());
+            return String.valueOf(e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("{} has failed, and is not repeated", describe(timer, context), e);
+            return e.toString();
         }
     }
 

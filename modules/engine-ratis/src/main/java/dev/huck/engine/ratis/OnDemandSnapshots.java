@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.node.SnapshotScheduler;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.util.Map;
@@ -30,7 +31,10 @@ final class OnDemandSnapshots {
     private final RatisSnapshotStorage storage;
     private final SnapshotScheduler scheduler;
     private final RatisAgreedConfiguration agreed;
-    private final boolean isOnDisk;
+    private final ReplicatedMachine machine;
+    /** The applied index at each new member's first attempt to join. */
+    private final Map<RaftPeerId, Long> appliedAtJoin = new ConcurrentHashMap<>();
+
     private final Map<RaftPeerId, FollowerInfo> catchingUp = new ConcurrentHashMap<>();
     private CompletableFuture<Long> request = CompletableFuture.completedFuture(0L);
     private long requestedAt;
@@ -42,7 +46,7 @@ final class OnDemandSnapshots {
             ReplicatedMachine machine,
             RatisAgreedConfiguration agreed) {
         this.agreed = agreed;
-        this.isOnDisk = machine.isOnDisk();
+        this.machine = machine;
         this.options = options;
         this.files = files;
         this.storage = storage;
@@ -64,6 +68,14 @@ final class OnDemandSnapshots {
         return Math.max(usual, MAX_LOG_PER_SNAPSHOT * snapshotBytes);
     }
 
+    /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine#hasSchema}. */
+    boolean needsFreshSnapshot(FollowerInfo follower) {
+        Configuration configuration = agreed.configuration();
+        return machine.hasSchema()
+                && !configuration.members().isEmpty()
+                && configuration.member(RatisMemberId.of(follower.getId()).store()) == null;
+    }
+
     /** Whether the log may begin with entries of an older version than the one in use. */
     boolean mayLogBeginWithOlderVersion() {
         return agreed.hasVersionRisen() || (agreed.configuration().machine() > 1 && files.newest() != null);
@@ -71,11 +83,15 @@ final class OnDemandSnapshots {
 
     /** Returns a snapshot with data of the version in use that the log continues; null until one has been written. */
     synchronized @Nullable SnapshotInfo snapshotFor(FollowerInfo follower) {
-        if (isOnDisk) {
+        if (machine.isOnDisk()) {
             catchingUp.put(follower.getId(), follower);
         }
         SnapshotStore.SnapshotInfo saved = files.newest();
+        long needed = needsFreshSnapshot(follower)
+                ? appliedAtJoin.computeIfAbsent(follower.getId(), id -> machine.appliedIndex())
+                : 0;
         boolean isOutdated = saved == null
+                || saved.position().index() < needed
                 || saved.configuration().machine() < agreed.configuration().machine();
         SnapshotInfo newest = isOutdated || scheduler.isSavingMarker() ? null : storage.getLatestSnapshot();
         if (newest != null && !newest.getFiles().isEmpty()) {

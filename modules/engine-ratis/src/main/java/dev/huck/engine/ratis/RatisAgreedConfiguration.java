@@ -6,6 +6,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.jvm.StartupReplay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class RatisAgreedConfiguration {
     private final Options options;
     private final long self;
     private final VersionRange machine;
+    private final StartupReplay replay;
 
     /** The configuration as of the newest entry that was passed to the state machine. */
     private volatile Configuration configuration;
@@ -31,10 +33,12 @@ final class RatisAgreedConfiguration {
 
     private volatile boolean hasVersionRisen;
 
-    RatisAgreedConfiguration(Options options, long self, VersionRange machine, Configuration configuration) {
+    RatisAgreedConfiguration(
+            Options options, long self, VersionRange machine, StartupReplay replay, Configuration configuration) {
         this.options = options;
         this.self = self;
         this.machine = machine;
+        this.replay = replay;
         this.configuration = configuration;
     }
 
@@ -69,7 +73,11 @@ final class RatisAgreedConfiguration {
 
     /** Returns this node's versions, in a cluster that uses the given version of the state machine's commands. */
     VersionReport report(int inUse) {
-        return new VersionReport(supported(inUse), versionInUse());
+        Member recorded = configuration.member(self);
+        int announced =
+                Math.max(inUse, recorded == null ? 0 : recorded.versions().machineMax());
+        SupportedVersions all = supported(inUse);
+        return new VersionReport(replay.isComplete() ? all : all.withMachineUpTo(announced), versionInUse());
     }
 
     private SupportedVersions supported(int inUse) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Replicates to one follower. After a failed call, the appender of Ratis 3.3.0 spins until it has an entry or a heartbeat to
  * send, so each idle group would occupy a processor while a member is down.
  *
- * <p>A follower with an empty log begins with a snapshot if the log may hold entries of a version that its program has dropped.
+ * <p>A follower with an empty log begins with a snapshot if the log may hold entries of a version that its program has dropped,
+ * and when it joins a typed service.
  */
 class RatisLogAppender extends GrpcLogAppender {
     /** Ratis's gRPC transport with Huck's appenders. Ratis creates an instance from the class's name. */
@@ -65,7 +66,7 @@ class RatisLogAppender extends GrpcLogAppender {
     final boolean mustBeginWithSnapshot() {
         return getFollower().getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
                 && getFollower().getCommitIndex() < RaftLog.LEAST_VALID_LOG_INDEX
-                && snapshots.mayLogBeginWithOlderVersion();
+                && (snapshots.mayLogBeginWithOlderVersion() || snapshots.needsFreshSnapshot(getFollower()));
     }
 
     final boolean responds() {

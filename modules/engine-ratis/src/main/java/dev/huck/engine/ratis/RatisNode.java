@@ -166,6 +166,7 @@ final class RatisNode extends AbstractNode {
                 options,
                 name.store(),
                 machine.versions(),
+                host.replay(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
         OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine, agreed);

@@ -2,10 +2,12 @@ package dev.huck.engine.ratis;
 
 import static dev.huck.raft.api.Arity.arity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A logged write has the same outcome in every replay, or the node stops. These machines have no schema. */
 class LoggedWriteReplayTest {
@@ -168,6 +172,35 @@ class LoggedWriteReplayTest {
                     "previous program");
             cluster.start(0, adding("add", VersionRange.ONE));
             assertEquals("2", cluster.readOwnState(0, "count"));
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"default", "other"})
+        void refusedProgramDoesNotRaiseTheVersion(String group) {
+            cluster.start(0, adding("add", VersionRange.ONE));
+            assertFalse(cluster.send(0, "raft", "group", "create", "other", "replicas", 1)
+                    .isError());
+            assertEquals(2, sendTo(group, "add", 2).asLong());
+            Supplier<Machine> slowToRefuse = () -> new Counter(
+                    BOTH,
+                    (counter, table) -> table.write("add", arity(1), (context, command, reply) -> {
+                        // A long replay, during which the node is elected and could raise the version.
+                        long end = System.nanoTime() + 1_500_000_000L;
+                        ProgramCluster.await(() -> System.nanoTime() - end > 0);
+                        throw new CommandException("TOOMUCH");
+                    }));
+            cluster.open(0, slowToRefuse, options -> {});
+            assertTrue(cluster.awaitFailure(0).contains("was accepted when it was first applied"));
+            cluster.start(0, adding("add", VersionRange.ONE));
+            assertEquals("2", sendTo(group, "count").asString());
+            cluster.start(0, adding("add", BOTH));
+            cluster.awaitVersion(2);
+        }
+
+        private Result sendTo(String group, String name, Object... arguments) {
+            try (Client client = cluster.node(0).groups().client(group)) {
+                return client.send(name, arguments).toCompletableFuture().join();
+            }
         }
 
         @Test

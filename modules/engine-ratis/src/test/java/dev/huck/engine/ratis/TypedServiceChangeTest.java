@@ -62,6 +62,22 @@ class TypedServiceChangeTest {
         OnHuck() {
             super("raft");
         }
+
+        @Test
+        void refusedNodeDoesNotBecomeAVoter(@TempDir Path folder) throws Exception {
+            try (ProgramCluster cluster = new ProgramCluster("raft", folder)) {
+                cluster.start(0, program(List.of()));
+                order(cluster, 0, "c", 5, "LARGE");
+                cluster.open(1, program(List.of("qty", "quantity")), options -> {});
+                assertTrue(cluster.awaitFailure(1).contains("@Formerly"));
+                assertFalse(order(cluster, 0, "d", 1, "SMALL").isError());
+                assertEquals(
+                        1,
+                        cluster.node(0).status().members().stream()
+                                .filter(member -> member.voter())
+                                .count());
+            }
+        }
     }
 
     @Nested
@@ -271,6 +287,37 @@ class TypedServiceChangeTest {
             try (ProgramCluster cluster = startThree(folder)) {
                 cluster.open(3, swapped, options -> options.learner(true));
                 assertTrue(cluster.awaitFailure(3).contains("The parameters of move have another order"));
+            }
+        }
+
+        @Test
+        void joiningNodeDoesNotReplayWritesWithAnotherCheck(@TempDir Path folder) throws Exception {
+            try (ProgramCluster cluster = new ProgramCluster(engine, folder)) {
+                cluster.start(0, old);
+                order(cluster, 0, "c", 5, "LARGE");
+                cluster.start(1, program(List.of("> 100", "> 4")));
+                assertEquals("1 5 [c*5/l]", cluster.readOwnState(1, "report"));
+            }
+        }
+
+        @Test
+        void timerThatNowFailsStopsTheReplay(@TempDir Path folder) throws Exception {
+            String move = "history.add(from + \">\" + to);";
+            String schedule =
+                    "for (int qty : new int[] {500, 5}) CallContext.schedule(Shop.class, java.time.Duration.ZERO,"
+                            + " shop -> shop.order(new Line(to, qty, Size.SMALL)));";
+            Supplier<Machine> scheduling = program(List.of(move, schedule));
+            Supplier<Machine> stricter = program(List.of(move, schedule, "> 100", "> 4"));
+            try (ProgramCluster cluster = new ProgramCluster(engine, folder)) {
+                cluster.start(0, scheduling);
+                cluster.send(0, "move", "x", "y");
+                ProgramCluster.await(() -> cluster.readOwnState(0, "report").equals("1 5 [y*5/s]"));
+                assertRefused("the command 'order' at position", () -> {
+                    cluster.start(0, stricter);
+                    cluster.readOwnState(0, "report");
+                });
+                cluster.start(0, scheduling);
+                assertEquals("1 5 [y*5/s]", cluster.readOwnState(0, "report"));
             }
         }
 

@@ -46,6 +46,10 @@ final class ApplyScheduler {
     private boolean suspect;
     /** The index of the snapshot that the state machine was last asked to restore. */
     private long restoring;
+    /** Whether the state machine has yet to confirm that it has restored that snapshot. */
+    private boolean isLoading;
+
+    private long abandonedSnapshots;
 
     ApplyScheduler(Raft raft, LogPosition snapshot) {
         this.raft = raft;
@@ -58,7 +62,7 @@ final class ApplyScheduler {
 
     /** Returns the applied index, to report to other nodes. The digest in the report is always 0. */
     RaftMessage.Applied appliedReport() {
-        return new RaftMessage.Applied(applied, 0);
+        return new RaftMessage.Applied(isLoading && raft.snapshotsForNewMembers ? 0 : applied, 0);
     }
 
     long applied() {
@@ -113,10 +117,21 @@ final class ApplyScheduler {
             }
         }
         raft.log.evict(Math.min(dispatchedIndex, raft.lastUnneeded()));
-        if (bytesSinceSnapshot > snapshotIntervalBytes && !takingSnapshot) {
+        if (bytesSinceSnapshot > snapshotIntervalBytes) {
+            takeSnapshot();
+        }
+    }
+
+    /** Asks for a snapshot, unless one is being taken. */
+    void takeSnapshot() {
+        if (!takingSnapshot) {
             takingSnapshot = true;
             raft.outbox.add(new RaftEffect.TakeSnapshot());
         }
+    }
+
+    long abandonedSnapshots() {
+        return abandonedSnapshots;
     }
 
     /**
@@ -153,6 +168,7 @@ final class ApplyScheduler {
     }
 
     void applied(long index) {
+        isLoading &= index < restoring;
         if (index > applied) {
             lastProgressAt = raft.now;
         }
@@ -202,6 +218,7 @@ final class ApplyScheduler {
         restart(position.index());
         bytesSinceSnapshot = 0;
         restoring = position.index();
+        isLoading = true;
         raft.outbox.add(new RaftEffect.RestoreStateMachine(position));
     }
 
@@ -227,6 +244,7 @@ final class ApplyScheduler {
     }
 
     void snapshotAbandoned() {
+        abandonedSnapshots++;
         takingSnapshot = false;
         bytesSinceSnapshot = 0;
     }

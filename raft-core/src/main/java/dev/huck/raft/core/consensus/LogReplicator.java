@@ -69,7 +69,11 @@ final class LogReplicator {
         }
         for (Member member : configuration.members()) {
             if (member.storeId() != raft.self && progressOf(member.storeId()) == null) {
-                peers.add(new PeerProgress(member.storeId(), newStream(), raft.log.lastIndex() + 1, raft.now));
+                PeerProgress added =
+                        new PeerProgress(member.storeId(), newStream(), raft.log.lastIndex() + 1, raft.now);
+                added.commitAtStart = raft.commit;
+                added.abandonedSnapshotsAtStart = raft.applyScheduler.abandonedSnapshots();
+                peers.add(added);
             }
         }
         peers.sort(Comparator.comparingLong(peer -> peer.peer));
@@ -118,7 +122,15 @@ final class LogReplicator {
                 && progress.mode == ReplicationMode.REPLICATE
                 && progress.nonce == 0
                 && (progress.match >= progress.catchUpTo || raft.now - progress.catchUpSince <= within)
-                && silentFor(progress) <= within;
+                && silentFor(progress) <= within
+                && hasAppliedItsJoin(progress);
+    }
+
+    /** A node whose program is refused stops before this is true, so it never becomes a voter. */
+    private boolean hasAppliedItsJoin(PeerProgress peer) {
+        return !raft.snapshotsForNewMembers
+                || !supportsProtocol2(peer)
+                || (peer.applied != null && peer.applied.index() >= peer.lastIndexAtStart);
     }
 
     /**
@@ -315,8 +327,21 @@ final class LogReplicator {
     private boolean mustSkipOldEntries(PeerProgress peer) {
         Member member = peer.next == 1 ? raft.configuration().member(peer.peer) : null;
         return member != null
-                && member.versions().machineMin() > 1
-                && raft.applyScheduler.snapshot().index() > 0;
+                && (member.versions().machineMin() > 1 || needsFreshSnapshot(peer))
+                && (raft.applyScheduler.snapshot().index() > 0 || awaitsFreshSnapshot(peer));
+    }
+
+    private boolean needsFreshSnapshot(PeerProgress peer) {
+        return raft.snapshotsForNewMembers
+                && peer.next == 1
+                && !raft.configuration().isVoter(peer.peer);
+    }
+
+    /** If the snapshot fails, the peer is sent an older one or the log, so that it can still join. */
+    private boolean awaitsFreshSnapshot(PeerProgress peer) {
+        return needsFreshSnapshot(peer)
+                && raft.applyScheduler.snapshot().index() < peer.commitAtStart
+                && raft.applyScheduler.abandonedSnapshots() == peer.abandonedSnapshotsAtStart;
     }
 
     /** Handles entries that were read from the log store for a peer. This class uses negative read tokens. */
@@ -536,6 +561,12 @@ final class LogReplicator {
     }
 
     private void beginSnapshot(PeerProgress peer) {
+        if (awaitsFreshSnapshot(peer)) {
+            if (raft.applyScheduler.applied() >= peer.commitAtStart) {
+                raft.applyScheduler.takeSnapshot();
+            }
+            return;
+        }
         peer.skippedSources.clear();
         sendSnapshot(peer);
     }

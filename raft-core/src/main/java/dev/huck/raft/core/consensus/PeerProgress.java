@@ -33,6 +33,13 @@ final class PeerProgress {
     record InflightAppend(long lastIndex, long bytes) {}
 
     final long peer;
+    /** The leader's last index when it began to replicate to the peer. */
+    final long lastIndexAtStart;
+    /** The leader's commit index at that time. */
+    long commitAtStart;
+    /** How many snapshots the leader had abandoned by that time. */
+    long abandonedSnapshotsAtStart;
+
     final ArrayDeque<InflightAppend> inflight = new ArrayDeque<>();
     ReplicationMode mode = ReplicationMode.PROBE;
     long stream;
@@ -108,6 +115,7 @@ final class PeerProgress {
     /** Creates the record for a peer whose log is not known yet. */
     PeerProgress(long peer, long stream, long next, long now) {
         this.peer = peer;
+        this.lastIndexAtStart = next - 1;
         this.stream = stream;
         this.next = next;
         this.answeredAt = now;

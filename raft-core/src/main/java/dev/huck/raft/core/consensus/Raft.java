@@ -40,6 +40,8 @@ public final class Raft {
     int protocolMax = Member.SupportedVersions.NEWEST_PROTOCOL;
     /** Whether other members send snapshots on behalf of this node when it leads. */
     boolean snapshotsFromMembers;
+    /** Whether a new member starts from a fresh snapshot, and votes only after it has loaded that. */
+    boolean snapshotsForNewMembers;
     /** Whether heartbeats are due at multiples of their interval. */
     boolean alignsHeartbeats;
 
@@ -100,6 +102,14 @@ public final class Raft {
      */
     public void snapshotsFromMembers(boolean value) {
         snapshotsFromMembers = value;
+    }
+
+    /**
+     * Sets whether a new member gets a fresh snapshot instead of the entries that were committed before it joined, and
+     * votes only after its state machine has loaded that snapshot. Call before the first step.
+     */
+    public void snapshotsForNewMembers(boolean value) {
+        snapshotsForNewMembers = value;
     }
 
     /**

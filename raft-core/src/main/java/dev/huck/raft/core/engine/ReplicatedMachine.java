@@ -153,6 +153,14 @@ public interface ReplicatedMachine {
     VersionRange versions();
 
     /**
+     * Whether the state machine has a schema, as a typed service does. A new member then starts from a fresh snapshot,
+     * because it has no record of the outcomes against which it could check a replay.
+     */
+    default boolean hasSchema() {
+        return false;
+    }
+
+    /**
      * Receives a state digest message from another member.
      *
      * @param sender the sender's host:port

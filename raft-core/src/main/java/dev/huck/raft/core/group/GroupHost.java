@@ -54,6 +54,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
                 attached.engine().maxReplicasPerNode());
         folders = attached.environment().replicaFolders();
         node = attached;
+        attached.resources().replay().add(this::haveReplicasReplayed);
         GroupMonitor created = new GroupMonitor(this, attached, folders);
         attached.resources().metrics().setGroupFigures(created::figures);
         monitor = created;
@@ -65,6 +66,11 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         if (!folders.isEmpty() || directory().isInUse() || isSharded()) {
             directoryChanged();
         }
+    }
+
+    private boolean haveReplicasReplayed() {
+        GroupRuntime running = runtime;
+        return folders.isEmpty() || (running != null && running.supervisor.haveReplicasReplayed());
     }
 
     private void directoryChanged() {

@@ -79,6 +79,11 @@ final class LocalReplica {
         return !isBusy && opened == null;
     }
 
+    boolean isReplaying() {
+        return isBusy
+                || (opened != null && !opened.replica().runner().persistence().isLogChecked());
+    }
+
     boolean hasClients() {
         return endpoint != null && endpoint.hasConnections();
     }

@@ -69,6 +69,8 @@ final class ReplicaSupervisor {
     /** Whether this node's directory is at least as new as it was in any earlier run of the node. */
     private volatile boolean isDirectoryCurrent;
 
+    private volatile boolean haveReplicasReplayed;
+    private volatile boolean hasFailedNode;
     private boolean isMarked;
     private boolean isRestoreComplete;
     private boolean isStopping;
@@ -154,7 +156,13 @@ final class ReplicaSupervisor {
     }
 
     void failNode(HuckException cause) {
+        hasFailedNode = true;
         node.failed().accept(cause);
+    }
+
+    /** Whether the replicas that this node had at its start have replayed their logs, or are closed. Thread-safe. */
+    boolean haveReplicasReplayed() {
+        return haveReplicasReplayed;
     }
 
     void onFolderThread(FolderTask task) {
@@ -185,6 +193,9 @@ final class ReplicaSupervisor {
             continueStopping();
         } else {
             reconcile(current);
+            if (!haveReplicasReplayed && !hasFailedNode) {
+                haveReplicasReplayed = replicas.values().stream().noneMatch(LocalReplica::isReplaying);
+            }
             afterPass.accept(current);
         }
         if (!stopped.isDone()) {

@@ -27,6 +27,7 @@ import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.DiskSpaceMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.StartupReplay;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -144,6 +145,7 @@ public final class CommandProcessingFixture {
                 budget,
                 loop.counted,
                 new DiskSpaceMonitor(env, manualThread, 0),
+                new StartupReplay(),
                 null);
         builtIns = new BuiltInCommands(
                 host,

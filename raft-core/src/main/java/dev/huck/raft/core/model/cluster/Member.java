@@ -104,6 +104,12 @@ public record Member(
                     machine.oldest(),
                     mayDowngrade ? Math.max(machine.oldest(), Math.min(inUse, machine.newest())) : machine.newest());
         }
+
+        /** Returns these versions without those of the state machine above a limit; the oldest one always stays. */
+        public SupportedVersions withMachineUpTo(int limit) {
+            return new SupportedVersions(
+                    protocolMin, protocolMax, machineMin, Math.max(machineMin, Math.min(machineMax, limit)));
+        }
     }
 
     /** Checks that the member has a store id, a node id and an address. */

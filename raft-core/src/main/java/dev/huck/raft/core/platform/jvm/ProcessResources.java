@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param transport the one port, for clients and peers
  * @param files the thread that reads and writes snapshots and other files
  * @param budget memory for commands and replies in progress
+ * @param replay shared by all replicas of the node
  * @param heap monitors the heap; null if the heap can't be measured
  */
 public record ProcessResources(
@@ -25,6 +26,7 @@ public record ProcessResources(
         ClientMemoryBudget budget,
         NodeMetrics metrics,
         DiskSpaceMonitor space,
+        StartupReplay replay,
         @Nullable HeapMonitor heap) {
 
     /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
@@ -38,6 +40,7 @@ public record ProcessResources(
                 new ClientMemoryBudget(environment.memoryBudget(options.memoryBudgetBytes())),
                 new NodeMetrics(),
                 new DiskSpaceMonitor(environment, files, options.diskWarningBytes()),
+                new StartupReplay(),
                 environment
                         .heap()
                         .map(heap -> new HeapMonitor(heap, environment.newThread("heap"), environment::nanoTime))
@@ -55,6 +58,7 @@ public record ProcessResources(
                 budget.newView(),
                 metrics.forReplica(),
                 new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
+                replay,
                 heap);
     }
 

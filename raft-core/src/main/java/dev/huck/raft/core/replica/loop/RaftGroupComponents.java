@@ -21,6 +21,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.StartupReplay;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -151,6 +152,7 @@ final class RaftGroupComponents {
         }
         // A state on disk is written out on demand, and only the node that writes it keeps its log meanwhile.
         raft.snapshotsFromMembers(options.snapshotsFromMembers() && !machine.isOnDisk());
+        raft.snapshotsForNewMembers(machine.hasSchema());
         this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;
         Durability level = raft.configuration().settings().durability();
         this.writer = new LogWriter(environment, log.store(), file, record, mailbox::post, failed, metrics);
@@ -175,8 +177,8 @@ final class RaftGroupComponents {
                 options.learner() ? Member.VotingStatus.LEARNER : Member.VotingStatus.JOINING,
                 versions);
         this.membershipRequests = new MembershipRequestHandler(peers, self, loop::step, batches, raft::isResponsive);
-        this.registration =
-                new SelfRegistration(environment, thread, peers, self, new RegistrationHost(raft, loop, failed));
+        this.registration = new SelfRegistration(
+                environment, thread, peers, self, new RegistrationHost(raft, loop, host.replay(), failed));
         this.bootstrap = new ClusterBootstrap(
                 environment, thread, peers, self, options, Settings.of(options), new BootstrapNodeAdapter(this, loop));
         this.peers.setDiscoveredMembers(bootstrap::members);
@@ -220,7 +222,7 @@ final class RaftGroupComponents {
         snapshotCoordinator.close();
     }
 
-    private record RegistrationHost(Raft raft, RaftEventLoop loop, Consumer<Throwable> failed)
+    private record RegistrationHost(Raft raft, RaftEventLoop loop, StartupReplay replay, Consumer<Throwable> failed)
             implements SelfRegistration.Host {
         @Override
         public RaftStatusView status() {
@@ -235,6 +237,11 @@ final class RaftGroupComponents {
         @Override
         public void stop(Throwable failure) {
             failed.accept(failure);
+        }
+
+        @Override
+        public boolean hasReplayed() {
+            return replay.isComplete();
         }
     }
 }

@@ -78,6 +78,9 @@ public final class SelfRegistration {
         void propose(ConfigurationChange change);
 
         void stop(Throwable failure);
+
+        /** Whether the node has replayed its logs, so that it may announce a newer version of the state machine. */
+        boolean hasReplayed();
     }
 
     public SelfRegistration(
@@ -289,9 +292,13 @@ public final class SelfRegistration {
     }
 
     private boolean isMemberEntryOutdated() {
-        Member me = host.status().configuration().member(self.storeId());
-        return me != null
-                && !(me.address().equals(self.address()) && me.versions().equals(self.versions()));
+        return isOutdated(host.status().configuration().member(self.storeId()), self);
+    }
+
+    private static boolean isOutdated(@Nullable Member recorded, Member actual) {
+        return recorded != null
+                && !(recorded.address().equals(actual.address())
+                        && recorded.versions().equals(actual.versions()));
     }
 
     /**
@@ -325,7 +332,12 @@ public final class SelfRegistration {
                 if (callsMembers
                         || members.stream().noneMatch(member -> member.address().equals(target))) {
                     peers.send(
-                            target, 0, new JoinRequest(self.withVotingStatus(Member.VotingStatus.VOTER), false, false));
+                            target,
+                            0,
+                            new JoinRequest(
+                                    announced(seen.configuration()).withVotingStatus(Member.VotingStatus.VOTER),
+                                    false,
+                                    false));
                 }
             });
         }
@@ -358,22 +370,37 @@ public final class SelfRegistration {
                 && (!seen.removed() || joinAddresses != null);
     }
 
+    /** Returns this node as it may be announced now. */
+    private Member announced(Configuration configuration) {
+        Member recorded = configuration.member(self.storeId());
+        return recorded == null || host.hasReplayed()
+                ? self
+                : self.at(
+                        self.address(),
+                        self.versions().withMachineUpTo(recorded.versions().machineMax()));
+    }
+
     private void announceOnce() {
         if (stopped || !(isMemberEntryOutdated() || needsLeader())) {
             announcing = false;
             return;
         }
         RaftStatusView seen = host.status();
+        Member announced = announced(seen.configuration());
+        if (!isOutdated(seen.configuration().member(self.storeId()), announced) && !needsLeader()) {
+            thread.schedule(MIN_RETRY_NANOS, this::announceOnce);
+            return;
+        }
         if (seen.leader() == self.storeId()) {
             host.propose(ConfigurationChange.of(
-                    new ConfigurationChange.Update(self.storeId(), self.address(), self.versions())));
+                    new ConfigurationChange.Update(self.storeId(), self.address(), announced.versions())));
         } else {
             // The announcement names this node as a voter, which a join request never does. So the leader can't mistake
             // a removed node's announcement for a request to rejoin.
             JoinRequest announcement = request(
                     joining != null
                             ? new JoinRequest(self, false, readmit)
-                            : new JoinRequest(self.withVotingStatus(Member.VotingStatus.VOTER), false, false));
+                            : new JoinRequest(announced.withVotingStatus(Member.VotingStatus.VOTER), false, false));
             if (seen.leader() != 0) {
                 peers.send(seen.leader(), announcement);
             } else {

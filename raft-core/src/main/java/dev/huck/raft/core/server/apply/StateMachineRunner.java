@@ -6,6 +6,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -435,6 +436,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     @Override
+    public boolean hasSchema() {
+        return state.machine() instanceof SchemaAware;
+    }
+
+    @Override
     public ForwardedClient connect(ForwardedConnection connection, long term) {
         return clients.openRemote(connection, term);
     }
@@ -485,6 +491,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
             } catch (IncompatibleProgramException e) {
                 parts.health.stopForProgram(e);
             }
+        }
+        if (state.outOfServiceError() == null) {
+            parts.persistence.endBatch(parts.startup.hasReplayedLog());
         }
     }
 

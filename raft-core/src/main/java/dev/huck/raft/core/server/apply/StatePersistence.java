@@ -13,6 +13,7 @@ import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.SnapshotTaker;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,6 +32,8 @@ public final class StatePersistence {
     private final ApplyStepPolicies stepPolicies;
     private final VersionSnapshotTrigger versionSnapshots;
     private final SnapshotTaker snapshots;
+    private final OutcomeTracker tracker;
+    private volatile boolean isLogChecked;
 
     StatePersistence(
             ReplicatedState state,
@@ -50,6 +53,10 @@ public final class StatePersistence {
         this.versionSnapshots = new VersionSnapshotTrigger(replicator);
         this.snapshots = new SnapshotTaker(
                 state, snapshotStore, snapshotThread, replicator, env::nanoTime, this::onSnapshotSaved);
+        this.tracker = executor.outcomes();
+        if (env.replica() == null) {
+            host.replay().add(this::isLogChecked);
+        }
     }
 
     /** Restores the newest intact snapshot. Called before the node starts, by the thread that opens it. */
@@ -77,6 +84,22 @@ public final class StatePersistence {
 
     void onStateReplaced() {
         versionSnapshots.onStateReplaced(state.configuration());
+    }
+
+    /**
+     * Called after each batch of a state machine that is in service.
+     *
+     * @param hasReplayedLog may stay false on a quiet cluster, if the end of the log was truncated after the start
+     */
+    void endBatch(boolean hasReplayedLog) {
+        if (!isLogChecked && (hasReplayedLog || tracker.hasPassedEarlier())) {
+            isLogChecked = true;
+        }
+    }
+
+    /** Whether the program has replayed the entries that earlier processes had applied. Thread-safe. */
+    public boolean isLogChecked() {
+        return isLogChecked;
     }
 
     /** Requests a snapshot if the last entry has raised the state machine's version. */

@@ -117,8 +117,10 @@ public final class StateMachineRebuilder {
         if (isUnrecoverable) {
             LOG.error(
                     "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
-                            + " to vote and to store the log, but serves nothing. Empty its directory and let it join"
-                            + " again; then look for non-deterministic code in the state machine",
+                            + " to vote and to store the log, but serves nothing. If the nodes run different"
+                            + " programs, this node may hold the right data: keep its directory, and start all nodes with"
+                            + " the previous program. Otherwise empty its directory and let it join again; then look for"
+                            + " non-deterministic code in the state machine",
                     index);
         } else {
             scheduleRebuild();

@@ -6,6 +6,7 @@ import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.RewordedException;
 import dev.huck.raft.api.spi.LogEntry;
@@ -290,13 +291,16 @@ public final class WriteExecutor {
         return consecutiveDroppedTicks;
     }
 
-    private static boolean runTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
+    private boolean runTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         try {
             if (machine.nextTick() <= context.nanos()) {
                 machine.tick(context);
+                if (machine instanceof TimerOutcomes timers) {
+                    outcomes.timersRan(policies.currentNumber(), timers.outcomesOfLastTick(), context.ordinal());
+                }
             }
             return true;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException | IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         } catch (RuntimeException e) {
             LOG.error("the machine's tick failed at index {}, on every node", context.index(), e);

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.program;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.OutcomeRecord;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutcomeTracker {
     private static final int INITIAL_STEPS = 16;
+    /** Above the number of any command's step. */
+    private static final int FIRST_TIMER_STEP = 1 << 30;
 
     /** The outcomes that earlier processes have recorded, until the replay has passed them. */
     private List<RecordedOutcomes> earlier = List.of();
@@ -27,6 +30,7 @@ public final class OutcomeTracker {
     /** Whether the state includes a step that the members have dropped, so that it will be rebuilt. */
     private boolean awaitsRebuild;
 
+    private boolean hasPassedEarlier;
     private boolean isRecording;
     private long index;
 
@@ -108,6 +112,21 @@ public final class OutcomeTracker {
         }
     }
 
+    /**
+     * Reports the commands that a tick has run. Each is recorded as a step of its own.
+     *
+     * @throws IncompatibleProgramException if a command had another outcome in an earlier process
+     */
+    public void timersRan(int tickStep, List<TimerOutcomes.Outcome> timers, int ordinal) {
+        if (earlierOutcome(tickStep) == Outcome.DROPPED) {
+            return;
+        }
+        int firstStep = FIRST_TIMER_STEP + tickStep * TimerOutcomes.MAX_PER_TICK;
+        for (int i = 0; i < Math.min(timers.size(), TimerOutcomes.MAX_PER_TICK); i++) {
+            ran(firstStep + i, timers.get(i).command(), ordinal, timers.get(i).error());
+        }
+    }
+
     /** Reports that a step of the current entry was skipped, as the members have decided. */
     public void dropped(int step) {
         if (earlierOutcome(step) != Outcome.DROPPED) {
@@ -127,6 +146,7 @@ public final class OutcomeTracker {
 
     public void endEntry(LogEntry entry) {
         if (!earlier.isEmpty() && earlier.stream().allMatch(outcomes -> outcomes.lastIndex() < index)) {
+            hasPassedEarlier = earlier.stream().anyMatch(outcomes -> outcomes.lastIndex() > 0);
             earlier = List.of();
         }
         if (isRecording && earlier.isEmpty()) {
@@ -136,6 +156,11 @@ public final class OutcomeTracker {
             maxStamp = Math.max(maxStamp, stamp);
             stepsOfCompleteEntries = stepCount;
         }
+    }
+
+    /** Whether earlier processes have recorded outcomes, and the replay has repeated them all. */
+    public boolean hasPassedEarlier() {
+        return hasPassedEarlier;
     }
 
     /** Whether {@link #drain} would return a record. */
@@ -154,6 +179,7 @@ public final class OutcomeTracker {
     private void finishRecord() {
         if (last != 0) {
             long[] listed = Arrays.copyOf(steps, stepsOfCompleteEntries);
+            Arrays.sort(listed);
             finished.add(new OutcomeRecord(first, last, term, minStamp, maxStamp, listed));
         }
         last = 0;

@@ -40,7 +40,15 @@ final class ClientRequestProcessorTest {
         Raft raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.manualThread.now());
         requests = new ClientRequestProcessor(
                 new ProcessResources(
-                        shell.environment, Options.builder().build(), null, shell.manualThread, null, null, null, null),
+                        shell.environment,
+                        Options.builder().build(),
+                        null,
+                        shell.manualThread,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null),
                 raft,
                 shell.machines,
                 () -> {

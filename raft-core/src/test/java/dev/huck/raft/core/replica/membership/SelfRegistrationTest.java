@@ -69,6 +69,11 @@ class SelfRegistrationTest {
                     public void stop(Throwable failure) {
                         ended = failure;
                     }
+
+                    @Override
+                    public boolean hasReplayed() {
+                        return true;
+                    }
                 });
     }
 
