@@ -31,7 +31,7 @@ public final class BackupFolders {
         return new OfflineBackupInspector(file);
     }
 
-    /** Returns null if the path is no folder of backups. */
+    /** Returns null if the path is not a backup folder. */
     public static @Nullable NodeDirectory open(Path folder) throws IOException {
         if (new BackupSet(folder).exists()) {
             return open(new BackupSet(folder));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * disappears when all nodes share one copy, so reloading itself never fails a correct state machine.
  */
 final class JvmDifferenceCheck {
-    /** An enum with two constants has the same order on so many nodes in about one check of thirty. */
+    /** Enough nodes that even an enum with two constants seldom gets the same hash order on all of them. */
     private static final int NODES = 7;
 
     private static final int MAX_SHOWN_CALLERS = 5;
