@@ -1,4 +1,4 @@
-# Three nodes of the coordination service; docs/operations/deploy.md explains this file.
+# Three nodes of the coordination service; README.md explains this file.
 #
 # Gives each pod a DNS name. The pods have to find each other before they are ready.
 apiVersion: v1

@@ -193,7 +193,7 @@ class DockerAndKubernetesFilesTest {
         for (int pod = 0; pod < Integer.parseInt(firstGroup("replicas: (\\d+)", manifest)); pod++) {
             needed.add("DNS:huck-" + pod + domain);
         }
-        String manual = Files.readString(PROJECT.resolve("docs/operations/deploy.md"));
+        String manual = Files.readString(PROJECT.resolve("deploy/kubernetes/README.md"));
         needed.removeAll(List.of(firstGroup("subjectAltName=(.*?)\"", manual).split(",")));
         assertEquals(List.of(), needed);
     }

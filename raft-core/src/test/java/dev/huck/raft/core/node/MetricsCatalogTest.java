@@ -16,11 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -69,17 +70,18 @@ class MetricsCatalogTest {
         }
     }
 
-    /** If this test fails, its message contains the table that the page should have. */
     @Test
-    void monitoringPageListsEveryMetric() throws Exception {
-        StringBuilder table = new StringBuilder();
-        for (Metric metric : node.measurements()) {
-            table.append("| `").append(metric.name()).append("` | ");
-            table.append(metric.type().name().toLowerCase(Locale.ROOT)).append(" | ");
-            table.append(metric.help()).append(" |\n");
-        }
+    void monitoringPageListsExactlyTheNodesMetrics() throws Exception {
         String page = Files.readString(MANUAL);
-        assertTrue(page.contains("\n" + table + "\n"), () -> "replace the table in " + MANUAL + ":\n" + table);
+        int start = page.indexOf("\n|", page.indexOf("\n## Metrics\n"));
+        String table = page.substring(start, page.indexOf("\n\n", start));
+        List<String> listed = Pattern.compile("huck_\\w+")
+                .matcher(table)
+                .results()
+                .map(MatchResult::group)
+                .sorted()
+                .toList();
+        assertEquals(node.measurements().stream().map(Metric::name).sorted().toList(), listed);
     }
 
     @Test

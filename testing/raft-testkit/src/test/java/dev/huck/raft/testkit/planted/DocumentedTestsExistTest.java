@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the tests and planted bugs named in the tables of {@code tables/test-coverage.md} and
- * {@code docs/internals/known-raft-failures.md} exist.
+ * {@code tables/known-raft-failures.md} exist.
  */
 class DocumentedTestsExistTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
@@ -33,7 +33,7 @@ class DocumentedTestsExistTest {
 
     private static String pageOf(String section) {
         return switch (section) {
-            case FAILURES -> "docs/internals/known-raft-failures.md";
+            case FAILURES -> "testing/raft-testkit/tables/known-raft-failures.md";
             default -> "testing/raft-testkit/tables/test-coverage.md";
         };
     }
