@@ -1,7 +1,6 @@
 package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
@@ -61,8 +60,7 @@ final class ConnectionRouter implements ClientChannels {
 
     private volatile GroupRoute selected;
 
-    // What the client's last command leads to. That command may still be delayed, or on its way to another node.
-    private boolean isInTransaction;
+    /** Whether the client has sent a subscription command, which may still be delayed or on its way to another node. */
     private volatile boolean listens;
 
     /**
@@ -103,8 +101,11 @@ final class ConnectionRouter implements ClientChannels {
             if (request == null) {
                 return;
             }
-            boolean isQueued = isInTransaction;
-            observe(command);
+            boolean isQueued = session.isInTransaction();
+            session.updateTransaction(command, selected.prototype(), gate.isClosed(), isSharded());
+            if (!isQueued && LocalGroupConnection.changesSubscriptions(command)) {
+                listens = true;
+            }
             if (gate.isClosed()) {
                 gate.run(() -> route(request, command, isQueued));
             } else {
@@ -129,31 +130,11 @@ final class ConnectionRouter implements ClientChannels {
                 command, null, true, operation, options, settings, slot, output.batchTime(context), slot);
         if (reserved == null) {
             request.fail(BUSY);
-            if (isInTransaction) {
+            if (session.isInTransaction()) {
                 output.disconnect(); // The transaction would run without this command.
             }
         }
         return reserved == null ? null : request;
-    }
-
-    /** Follows the state that the transport asks about before the command has run. */
-    private void observe(Command command) {
-        Machine machine = selected.prototype();
-        // The table may be unknown, or be that of the previous group. An empty table assumes Redis's names.
-        CommandTable table = machine == null ? CommandTable.EMPTY : machine.commands();
-        boolean isDeclared = table.contains(command.name());
-        switch ((isDeclared ? table : CommandTable.EMPTY).tips(command.name()).transaction()) {
-            case BEGIN ->
-                isInTransaction |= command.count() == 0
-                        && (gate.isClosed() || machine == null || isDeclared)
-                        && (!isSharded() || session.mayRun(command));
-            case COMMIT, DISCARD -> isInTransaction = false;
-            default -> {
-                if (!isInTransaction && LocalGroupConnection.changesSubscriptions(command)) {
-                    listens = true;
-                }
-            }
-        }
     }
 
     private void route(RoutedCommand request, Command command, boolean isQueued) {
@@ -293,7 +274,6 @@ final class ConnectionRouter implements ClientChannels {
     @Override
     public void reset(ConnectionSettings settings) {
         answer(channel -> channel.reset(settings), settings);
-        isInTransaction = false;
         listens = false;
         RoutedCommand request = RoutedCommand.tracking(settings, context.now());
         inOrder(() -> {
@@ -306,12 +286,6 @@ final class ConnectionRouter implements ClientChannels {
     @Override
     public @Nullable Machine machine() {
         return output.lock.call(() -> selected.prototype());
-    }
-
-    @Override
-    public boolean collects(Command command) {
-        return isInTransaction
-                && !context.home().context().commands().lookUp(command).hasFlag("never_queued");
     }
 
     @Override

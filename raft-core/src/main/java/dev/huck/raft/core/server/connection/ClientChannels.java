@@ -41,9 +41,6 @@ public interface ClientChannels {
         return false;
     }
 
-    /** Whether the client's transaction would queue or reject the command. */
-    boolean collects(Command command);
-
     /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
     boolean listens();
 

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.connection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of one client: has the client's login and settings, and passes each command with them to the client's
+ * The session of one client: has the client's login, settings and state of {@code MULTI}, and passes each command to the client's
  * {@linkplain ClientChannels channels}. Those are a single channel until the client needs a second group. Connection's
  * thread only, unless stated otherwise.
  */
@@ -48,6 +49,12 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
 
     private volatile String selectedGroup;
     private int unflushedCommands;
+
+    /**
+     * Whether the commands that the router has accepted leave the client in {@code MULTI}. Those commands may still be
+     * delayed, or on their way to another node. Without a router, the state machine sees each command at once and is asked.
+     */
+    private boolean isInTransaction;
 
     /** Opens the session of a client of the node's port. */
     public ClientSession(ClientConnection client, SharedConnectionContext context, StateMachineRunner runner) {
@@ -220,11 +227,6 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
     }
 
     @Override
-    public boolean collects(Command command) {
-        return channels.collects(command);
-    }
-
-    @Override
     public boolean mustWaitForStartup(Command command) {
         return home.mustWaitForStartup(command);
     }
@@ -240,9 +242,45 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
     }
 
     /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */
-    public boolean mayRun(Command command) {
+    private boolean mayRun(Command command) {
         ConnectionPrincipal user = principal;
         return user == null || user.mayRun(resolver.lookUp(command).spec(), command);
+    }
+
+    // ---- the transaction
+
+    /** Whether the client of a router is between {@code MULTI} and the end of that transaction. */
+    public boolean isInTransaction() {
+        return isInTransaction;
+    }
+
+    /**
+     * Begins or ends the transaction, if a command that the router has accepted does so.
+     *
+     * @param machine a state machine of the selected group's kind; null if the kind is unknown
+     * @param mayChangeGroup whether an unanswered command may still select a group with another state machine
+     * @param isSharded whether commands go to the shards of their keys
+     */
+    public void updateTransaction(
+            Command command, @Nullable Machine machine, boolean mayChangeGroup, boolean isSharded) {
+        // The table may be unknown, or be that of the previous group. An empty table assumes Redis's names.
+        CommandTable table = machine == null ? CommandTable.EMPTY : machine.commands();
+        boolean isDeclared = table.contains(command.name());
+        switch ((isDeclared ? table : CommandTable.EMPTY).tips(command.name()).transaction()) {
+            case BEGIN ->
+                isInTransaction |= command.count() == 0
+                        && (mayChangeGroup || machine == null || isDeclared)
+                        && (!isSharded || mayRun(command));
+            case COMMIT, DISCARD -> isInTransaction = false;
+            default -> {}
+        }
+    }
+
+    @Override
+    public boolean collects(Command command) {
+        return channels instanceof GroupChannel
+                ? home.collects(command)
+                : isInTransaction && !context.commands().lookUp(command).hasFlag("never_queued");
     }
 
     // ---- the login
@@ -362,6 +400,7 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
             setPrincipal(user.loggedOut());
         }
         channels.reset(settings());
+        isInTransaction = false;
     }
 
     // ---- statistics

@@ -208,8 +208,8 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         return lookup.isBuiltIn() && context.commands().submit(this, command);
     }
 
-    @Override
-    public boolean collects(Command command) {
+    /** Whether the state machine would queue or reject the command, because this channel has a transaction. */
+    boolean collects(Command command) {
         try {
             return caller.attachment() != null
                     && isQueuedByMachine(command, context.commands().lookUp(command));
