@@ -64,7 +64,9 @@ class GroupSimulationTest {
                 373526918978000024L,
                 // the unanswered commands of a stopped replica kept their part of the node's memory budget
                 592225664269002767L,
-                592225664269004027L
+                592225664269004027L,
+                // a transfer began just before another group stalled, and the check blamed its election on the stall
+                991363821513003890L
             })
     void runThatOnceFoundABugPasses(long seed) {
         assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);

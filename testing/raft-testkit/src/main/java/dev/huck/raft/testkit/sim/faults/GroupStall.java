@@ -26,7 +26,9 @@ public final class GroupStall {
         this.cluster = cluster;
     }
 
-    /** Whether all leaders have led for long enough that earlier elections and restarts have no more effects. */
+    /**
+     * Whether all leaders have led for long enough that earlier elections, transfers and restarts have no more effects.
+     */
     public boolean areLeadersStable(long nanos) {
         Map<Long, Long> current = new TreeMap<>();
         current.put(0L, termOf(0));
@@ -34,7 +36,13 @@ public final class GroupStall {
         boolean isRestarting = cluster.hosts().stream()
                 .map(SimHost::process)
                 .anyMatch(process -> process == null || !process.isAlive() || process.isStopping());
-        if (!current.equals(terms) || current.containsValue(0L) || isRestarting) {
+        // A leader that has sent TimeoutNow still leads, but the election that replaces it is already under way.
+        boolean isTransferring = false;
+        for (long id : current.keySet()) {
+            SimGroup group = cluster.groups().withId(id);
+            isTransferring |= group != null && group.takeTransfer();
+        }
+        if (!current.equals(terms) || current.containsValue(0L) || isRestarting || isTransferring) {
             terms.clear();
             terms.putAll(current);
             stableSince = world.now();
@@ -58,7 +66,6 @@ public final class GroupStall {
         if (groups.isEmpty()) {
             return false;
         }
-        groups.forEach(SimGroup::takeTransfer);
         SimGroup chosen = world.random("stall").pick(groups);
         world.trace(-1, "the group " + chosen + " stalls");
         chosen.running().forEach(replica -> replica.stall(world.now() + nanos));
