@@ -21,7 +21,7 @@ public class LeaderBenchmark {
     @Benchmark
     @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long commit() {
-        surroundings.run(new RaftEvent.Propose(1, commands, 1, 1));
+        surroundings.run(new RaftEvent.Propose(1, commands, 1, 1, null));
         return surroundings.raft().appliedIndex();
     }
 }

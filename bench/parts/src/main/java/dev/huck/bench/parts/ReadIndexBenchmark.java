@@ -17,7 +17,7 @@ public class ReadIndexBenchmark {
     /** Confirms leadership for a single read. */
     @Benchmark
     public long alone() {
-        surroundings.run(new RaftEvent.Read(1));
+        surroundings.run(new RaftEvent.Read(1, false));
         return surroundings.readsReady();
     }
 
@@ -28,7 +28,7 @@ public class ReadIndexBenchmark {
     @OperationsPerInvocation(SetCommandWorkload.BATCH_SIZE)
     public long shared() {
         for (int i = 0; i < SetCommandWorkload.BATCH_SIZE; i++) {
-            surroundings.enqueue(new RaftEvent.Read(i));
+            surroundings.enqueue(new RaftEvent.Read(i, false));
         }
         surroundings.runUntilIdle();
         return surroundings.readsReady();

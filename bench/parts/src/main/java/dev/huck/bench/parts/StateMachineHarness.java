@@ -14,6 +14,7 @@ import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.StateDigest;
 import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.machine.SubscriberCountTable;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +26,7 @@ final class StateMachineHarness {
     private final Machine machine;
     private final WriteExecutor pass = new WriteExecutor(() -> "");
     private final RecordingApplier applier = new RecordingApplier();
-    private final AppliedWriteContext context = new AppliedWriteContext();
+    private final AppliedWriteContext context = new AppliedWriteContext(message -> 0, SubscriberCountTable::new, null);
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;

@@ -2,6 +2,7 @@ package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.Checksums;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -16,7 +17,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A file of consecutive committed entries, to which one node appends. Each record is: the payload's length (4 bytes),
@@ -67,9 +67,8 @@ record ArchiveSegment(Path file, long first, long writer) {
                 byte[] payload = entry.payload();
                 ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
                 header.putInt(payload.length).putLong(entry.index()).putLong(entry.term());
-                header.putInt(checksum(payload, payload.length));
-                out.write(header.putInt(checksum(header.array(), HEADER_BYTES - Integer.BYTES))
-                        .array());
+                header.putInt(Checksums.of(payload, 0, payload.length));
+                out.write(Checksums.putTrailer(header.array()));
                 for (int at = 0; at < payload.length; at += BUFFER_BYTES) {
                     out.write(payload, at, Math.min(BUFFER_BYTES, payload.length - at));
                 }
@@ -104,7 +103,7 @@ record ArchiveSegment(Path file, long first, long writer) {
                 long index = header.getLong();
                 long term = header.getLong();
                 int payloadChecksum = header.getInt();
-                if (!isIntact(header.array()) || index != next || length <= 0) {
+                if (!Checksums.hasValidTrailer(header.array()) || index != next || length <= 0) {
                     return new End(next, false, true);
                 }
                 remaining -= HEADER_BYTES + (long) length;
@@ -116,7 +115,7 @@ record ArchiveSegment(Path file, long first, long writer) {
                     continue;
                 }
                 byte[] payload = readFully(in, length);
-                if (payloadChecksum != checksum(payload, length)) {
+                if (payloadChecksum != Checksums.of(payload, 0, length)) {
                     return new End(next, false, true);
                 }
                 if (!visitor.visit(new LogEntry(index, term, payload))) {
@@ -131,7 +130,7 @@ record ArchiveSegment(Path file, long first, long writer) {
     long firstTerm() throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] header = in.readNBytes(HEADER_BYTES);
-            return header.length == HEADER_BYTES && isIntact(header)
+            return header.length == HEADER_BYTES && Checksums.hasValidTrailer(header)
                     ? ByteBuffer.wrap(header).getLong(TERM_OFFSET)
                     : 0;
         }
@@ -147,17 +146,12 @@ record ArchiveSegment(Path file, long first, long writer) {
                 System.arraycopy(window, 1, window, 0, HEADER_BYTES - 1);
                 window[HEADER_BYTES - 1] = (byte) read;
                 long found = header.getLong(INDEX_OFFSET);
-                if (found >= index && found <= maxIndex && isIntact(window)) {
+                if (found >= index && found <= maxIndex && Checksums.hasValidTrailer(window)) {
                     return true;
                 }
             }
         }
         return false;
-    }
-
-    private static boolean isIntact(byte[] header) {
-        int checked = HEADER_BYTES - Integer.BYTES;
-        return ByteBuffer.wrap(header).getInt(checked) == checksum(header, checked);
     }
 
     /** Reads in pieces, because a channel keeps a direct buffer as large as its largest read. */
@@ -170,12 +164,6 @@ record ArchiveSegment(Path file, long first, long writer) {
             }
         }
         return bytes;
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, 0, length);
-        return (int) checksum.getValue();
     }
 
     /** Deletes the file, and the {@linkplain ArchivedOutcomes outcomes} beside it. */

@@ -17,8 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows backups to the offline tools as a node's directory that can't be changed. */
 abstract class BackupInspector implements NodeDirectory {
+    private final String refusal;
+
+    /** @param explanation what the path is, up to the advice to restore it */
+    BackupInspector(Path path, String explanation) {
+        this.refusal =
+                "ERR " + path + " " + explanation + ", start a node with an empty directory and --restore " + path;
+    }
+
     /** Returns the error for an operation that only a node's directory supports. */
-    abstract HuckException notANodeDirectory();
+    final HuckException notANodeDirectory() {
+        return new HuckException.StartFailed(refusal, null);
+    }
 
     /** Verifies a backup file. If the file is damaged, reports a damage of the given part and returns null. */
     static @Nullable SnapshotInfo check(Path file, String name, String part, Consumer<DirectoryDamage> damages) {

@@ -8,8 +8,6 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
@@ -17,7 +15,6 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -28,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 
@@ -138,7 +134,7 @@ public final class BackupRestorer {
         Configuration old = info.configuration();
         long term = info.position().term() + 1;
         long index = info.position().index() + 1;
-        long storeId = randomId();
+        long storeId = environment.randomId();
         String nodeId = options.id().orElse(address);
         Member self = new Member(
                 storeId,
@@ -157,26 +153,9 @@ public final class BackupRestorer {
                 LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)))));
         log.append(entries);
         log.sync();
-        return new NodeRecord(
-                randomId(),
-                nodeId,
-                storeId,
-                address,
-                new HardState(term, 0),
-                DataDirectoryIncarnation.NONE,
-                true,
-                true,
-                true,
-                DataLossCause.NONE,
-                NodeRecord.ALL,
-                environment.bootId(),
-                Durability.HIGH,
-                Map.of());
-    }
-
-    private long randomId() {
-        long id = environment.random().nextLong();
-        return id == 0 ? 1 : id;
+        long clusterId = environment.randomId();
+        return NodeRecord.create(clusterId, nodeId, storeId, address, term, environment.bootId(), Durability.HIGH)
+                .withFounded(true);
     }
 
     private static String id(SnapshotInfo info) {

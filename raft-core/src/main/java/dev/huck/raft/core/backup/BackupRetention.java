@@ -2,6 +2,7 @@ package dev.huck.raft.core.backup;
 
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Deletes the files that are not needed to restore any moment since a given time. */
 final class BackupRetention {
@@ -63,11 +63,9 @@ final class BackupRetention {
                 segment.delete();
             }
         }
-        try (Stream<Path> files = Files.list(archive.path())) {
-            for (Path file : files.toList()) {
-                if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches() && isOlder(file, abandoned)) {
-                    Files.deleteIfExists(file);
-                }
+        for (Path file : ArchiveFolder.sortedFiles(archive.path())) {
+            if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches() && isOlder(file, abandoned)) {
+                Files.deleteIfExists(file);
             }
         }
     }
@@ -88,7 +86,7 @@ final class BackupRetention {
                 } else if (Files.notExists(ended)) {
                     ArchiveFiles.create(ended).close();
                 } else if (Files.getLastModifiedTime(ended).toInstant().isBefore(now.minus(retention))) {
-                    ArchiveFiles.deleteFolder(archive.path());
+                    FileSystemDisk.deleteAll(archive.path());
                     Files.deleteIfExists(archive.root());
                 }
             } catch (NoSuchFileException | DirectoryNotEmptyException e) {

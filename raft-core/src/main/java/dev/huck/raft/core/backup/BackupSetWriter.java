@@ -91,7 +91,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
             Files.move(temporary, folder, StandardCopyOption.ATOMIC_MOVE);
             ArchiveFiles.syncParent(folder);
         } finally {
-            ArchiveFiles.deleteFolder(temporary);
+            FileSystemDisk.deleteAll(temporary);
         }
         return folder.toAbsolutePath().normalize();
     }

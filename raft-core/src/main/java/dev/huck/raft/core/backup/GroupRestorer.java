@@ -178,7 +178,7 @@ final class GroupRestorer {
             throws IOException {
         Path work = scratch.resolve("group");
         Path backup;
-        ArchiveFiles.deleteFolder(work);
+        FileSystemDisk.deleteAll(work);
         try (ProductionEnvironment environment = new ProductionEnvironment(
                         Options.builder().directory(work).build(), cause -> {});
                 MachineSource machines = MachineSource.open(kind, environment)) {

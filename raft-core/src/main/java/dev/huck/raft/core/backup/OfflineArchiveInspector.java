@@ -3,7 +3,6 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.DirectoryInfo;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -23,6 +22,7 @@ final class OfflineArchiveInspector extends BackupInspector {
     private final ArchiveFolder archive;
 
     OfflineArchiveInspector(ArchiveFolder archive) {
+        super(archive.path(), "is a folder of backups, which is never changed. To use it");
         this.archive = archive;
     }
 
@@ -131,13 +131,5 @@ final class OfflineArchiveInspector extends BackupInspector {
         } catch (IOException e) {
             throw IoErrors.startFailed(e);
         }
-    }
-
-    @Override
-    HuckException notANodeDirectory() {
-        return new HuckException.StartFailed(
-                "ERR " + archive.path() + " is a folder of backups, which is never changed. To use it, start a node"
-                        + " with an empty directory and --restore " + archive.path(),
-                null);
     }
 }

@@ -3,7 +3,6 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.DirectoryInfo;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
@@ -19,6 +18,7 @@ final class OfflineBackupInspector extends BackupInspector {
     private final Path file;
 
     OfflineBackupInspector(Path file) {
+        super(file, "is a file: only a node's directory has a log. To use a backup");
         this.file = file;
     }
 
@@ -46,14 +46,6 @@ final class OfflineBackupInspector extends BackupInspector {
                 ? new DirectoryCheck(0, 0, 0, 0, 1)
                 : new DirectoryCheck(
                         0, 0, info.position().index(), info.position().term(), 0);
-    }
-
-    @Override
-    HuckException notANodeDirectory() {
-        return new HuckException.StartFailed(
-                "ERR " + file + " is a file: only a node's directory has a log. To use a backup, start a node with an"
-                        + " empty directory and --restore " + file,
-                null);
     }
 
     @Override

@@ -51,7 +51,7 @@ public record RestoreInput(
             throw new BackupSource(path).refused("--restore-before needs a folder that --backup-dir has written");
         }
         Path scratch = options.directory().resolve(SCRATCH_FOLDER);
-        ArchiveFiles.deleteFolder(scratch);
+        FileSystemDisk.deleteAll(scratch);
         try {
             restorer.restore(
                     isArchive
@@ -59,7 +59,7 @@ public record RestoreInput(
                             : new GroupRestorer(this, scratch, set.exists() ? path : null)
                                     .prepare(set.exists() ? set.fileOf(Groups.DEFAULT) : path, true));
         } finally {
-            ArchiveFiles.deleteFolder(scratch);
+            FileSystemDisk.deleteAll(scratch);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.backup;
 
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -33,7 +34,7 @@ public record RestoredGroupFiles(Path directory) {
     /** Deletes all backups durably. */
     public void delete() throws IOException {
         if (Files.exists(folder())) {
-            ArchiveFiles.deleteFolder(folder());
+            FileSystemDisk.deleteAll(folder());
             ArchiveFiles.syncParent(folder());
         }
     }

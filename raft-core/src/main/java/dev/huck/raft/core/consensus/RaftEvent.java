@@ -99,10 +99,6 @@ public sealed interface RaftEvent {
     @SuppressWarnings("ArrayRecordComponent") // events are never compared
     record Propose(long batch, List<Command> commands, long wallNanos, long seed, byte @Nullable [] encoded)
             implements RaftEvent {
-        /** Creates a proposal of short commands, which the core encodes itself. */
-        public Propose(long batch, List<Command> commands, long wallNanos, long seed) {
-            this(batch, commands, wallNanos, seed, null);
-        }
 
         @Override
         public void handle(Handler handler) {
@@ -117,10 +113,6 @@ public sealed interface RaftEvent {
      * @param anywhere whether a node that is not the leader should ask the leader instead of rejecting the reads
      */
     record Read(long batch, boolean anywhere) implements RaftEvent {
-        /** Creates a request for reads that only a leader answers. */
-        public Read(long batch) {
-            this(batch, false);
-        }
 
         @Override
         public void handle(Handler handler) {
@@ -335,10 +327,6 @@ public sealed interface RaftEvent {
      * @param to store id of the voter that is to lead; 0 for the voter with the most up-to-date log
      */
     record TransferLeadership(long to) implements RaftEvent {
-        /** Creates a request to transfer leadership to the voter with the most up-to-date log. */
-        public TransferLeadership() {
-            this(0);
-        }
 
         @Override
         public void handle(Handler handler) {

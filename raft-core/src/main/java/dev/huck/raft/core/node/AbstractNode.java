@@ -33,6 +33,8 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.ReadinessCheck;
+import dev.huck.raft.core.server.connection.ClientSession;
+import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -196,17 +198,17 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public Client client(String remote) {
-        return clients().client(remote);
+        return new LocalClient(clients().context(), clients().runner(), remote);
     }
 
     @Override
     public int disconnectClientsOf(String user) {
-        return clients().disconnectClientsOf(user);
+        return clients().context().connections().disconnectInProcess(user);
     }
 
     @Override
     public Session connected(ClientConnection connection) {
-        return clients().connected(connection);
+        return new ClientSession(connection, clients().context(), clients().runner());
     }
 
     /** Returns a random id. Ids stay below 2^53, so that JavaScript and Lua represent them exactly. */
@@ -254,8 +256,8 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public List<Metric> measurements() {
-        List<Metric> metrics =
-                new MetricsCatalog(host(), currentCluster(), clients().counters()).read(health());
+        List<Metric> metrics = MetricsCatalog.read(
+                host(), currentCluster(), clients().context().counters(), health());
         GroupMonitor monitor = groupHost.monitor();
         return monitor == null
                 ? metrics

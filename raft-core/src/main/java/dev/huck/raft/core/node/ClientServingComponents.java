@@ -11,9 +11,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.backup.Backups;
@@ -34,7 +32,6 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
-import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
@@ -267,42 +264,9 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 : null;
     }
 
-    /**
-     * Creates the handler for a new client connection.
-     *
-     * @param connection receives the replies
-     * @return the handler that receives the connection's commands
-     */
-    public Session connected(ClientConnection connection) {
-        return new ClientSession(connection, context(), runner());
-    }
-
     /** Opens an in-process client with all permissions. */
     public Client client() {
         return new LocalClient(context(), runner());
-    }
-
-    /**
-     * Opens an in-process client that acts for a connection of another protocol, such as HTTP.
-     *
-     * @param remote the address of that connection's client
-     */
-    public Client client(String remote) {
-        return new LocalClient(context(), runner(), remote);
-    }
-
-    int disconnectClientsOf(String user) {
-        return context().connections().disconnectInProcess(user);
-    }
-
-    /** Opens an in-process client with all permissions, whose writes enter the log only in the given term. */
-    Client fencedClient(long term) {
-        return LocalClient.fenced(context(), runner(), term);
-    }
-
-    /** Returns the term in which this node leads; 0 if it does not lead. */
-    long leaderTerm() {
-        return context().replicator().leaderTerm();
     }
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
@@ -325,11 +289,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         try (LocalClient client = new LocalClient(context(), runner(), remote)) {
             return client.isPermitted(user, password, command);
         }
-    }
-
-    /** Returns the statistics about clients. */
-    public ClientCounters counters() {
-        return context().counters();
     }
 
     CompletionStage<List<Metric>> machineMeasurements() {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.connection.LocalClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +169,7 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
     @Override
     public long leaderTerm() {
-        return clients.get().leaderTerm();
+        return clients.get().context().replicator().leaderTerm();
     }
 
     @Override
@@ -183,6 +184,6 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
     @Override
     public Client fencedClient(long term) {
-        return clients.get().fencedClient(term);
+        return LocalClient.fenced(clients.get().context(), clients.get().runner(), term);
     }
 }

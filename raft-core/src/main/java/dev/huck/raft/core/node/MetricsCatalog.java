@@ -7,10 +7,8 @@ import dev.huck.raft.api.Metric.Sample;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
-import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import java.util.ArrayList;
@@ -24,7 +22,7 @@ import java.util.function.ToDoubleFunction;
  * Defines all metrics of a node: their names, types and help texts. A metric that etcd also has means the same as in
  * etcd. {@code INFO} shows most of the values under older names.
  */
-public final class MetricsCatalog {
+final class MetricsCatalog {
     private static final List<MetricDefinition> ALL = List.of(
             // consensus
             gauge(
@@ -62,11 +60,11 @@ public final class MetricsCatalog {
             histogram(
                     "log_sync_duration_seconds",
                     "How long the disk takes to sync the log.",
-                    now -> List.of(now.metrics.syncs().sample(Map.of()))),
+                    now -> List.of(now.host.metrics().syncs().sample(Map.of()))),
             histogram(
                     "commit_duration_seconds",
                     "On the leader, the time from appending an entry until a majority has stored it.",
-                    now -> List.of(now.metrics.commits().sample(Map.of()))),
+                    now -> List.of(now.host.metrics().commits().sample(Map.of()))),
             histogram(
                     "command_duration_seconds",
                     "The time from the arrival of a client's command at this node until its reply is sent.",
@@ -76,7 +74,7 @@ public final class MetricsCatalog {
                     "peer_round_trip_seconds",
                     "On the leader, how long a heartbeat takes to a member and back.",
                     now -> now.perPeer((member, to) ->
-                            now.metrics.roundTrips(member.storeId()).sample(to))),
+                            now.host.metrics().roundTrips(member.storeId()).sample(to))),
             new MetricDefinition(
                     "peer_lag_entries",
                     Metric.Type.GAUGE,
@@ -116,10 +114,7 @@ public final class MetricsCatalog {
                     Metric.Type.COUNTER,
                     "Commands that were refused, by reason.",
                     now -> now.countersWithPrefix("rejected_", "reason")),
-            gauge(
-                    "commands_under_way_bytes",
-                    "Memory used by commands in progress.",
-                    now -> now.count("commands_under_way_bytes")),
+            gauge("commands_under_way_bytes", "Memory used by commands in progress."),
             gauge(
                     "commands_under_way_limit_bytes",
                     "The memory limit for commands in progress, above which commands get BUSY.",
@@ -134,27 +129,16 @@ public final class MetricsCatalog {
                     "snapshots_installed"),
             counter("snapshot_sent_bytes", "Bytes of snapshots sent to other nodes.", "snapshot_bytes_sent"),
             counter("snapshot_received_bytes", "Bytes of snapshots received.", "snapshot_bytes_received"),
-            gauge(
-                    "snapshot_receiving_size_bytes",
-                    "The size of the snapshot that this node is receiving; 0 for none.",
-                    now -> now.count("snapshot_receiving_size_bytes")),
+            gauge("snapshot_receiving_size_bytes", "The size of the snapshot that this node is receiving; 0 for none."),
             gauge(
                     "snapshot_receiving_done_bytes",
-                    "The bytes that have arrived of the snapshot that this node is receiving.",
-                    now -> now.count("snapshot_receiving_done_bytes")),
-            gauge(
-                    "snapshot_loading_size_bytes",
-                    "The size of the snapshot that this node is loading; 0 for none.",
-                    now -> now.count("snapshot_loading_size_bytes")),
+                    "The bytes that have arrived of the snapshot that this node is receiving."),
+            gauge("snapshot_loading_size_bytes", "The size of the snapshot that this node is loading; 0 for none."),
             gauge(
                     "snapshot_loading_done_bytes",
-                    "The bytes that have been read of the snapshot that this node is loading.",
-                    now -> now.count("snapshot_loading_done_bytes")),
-            gauge("disk_used_bytes", "The size of the node's directory.", now -> now.count("disk_used_bytes")),
-            gauge(
-                    "disk_free_bytes",
-                    "Free space on the disk of the node's directory.",
-                    now -> now.count("disk_free_bytes")),
+                    "The bytes that have been read of the snapshot that this node is loading."),
+            gauge("disk_used_bytes", "The size of the node's directory."),
+            gauge("disk_free_bytes", "Free space on the disk of the node's directory."),
             // backups
             backupGauge("backup_age_seconds", "With backups, the age of the newest one in the folder."),
             backupGauge("backup_interval_seconds", "With backups, the configured time between them."),
@@ -183,7 +167,8 @@ public final class MetricsCatalog {
                     "tls_certificate_expiry_timestamp_seconds",
                     Metric.Type.GAUGE,
                     "With TLS, the Unix time at which this node's certificate or one of its issuers expires.",
-                    now -> now.transport
+                    now -> now.host
+                            .transport()
                             .certificateExpiry()
                             .map(expiry -> one((double) expiry.getEpochSecond()))
                             .orElse(List.of())),
@@ -192,7 +177,7 @@ public final class MetricsCatalog {
                     "build_info",
                     Metric.Type.GAUGE,
                     "Always 1. The labels name the program and its version, and the version of Huck.",
-                    now -> List.of(sample(buildLabels(now.options), 1))),
+                    now -> List.of(sample(buildLabels(now.host.options()), 1))),
             gauge("heap_used_bytes", "Java heap in use, including garbage.", now -> {
                 Runtime runtime = Runtime.getRuntime();
                 return runtime.totalMemory() - runtime.freeMemory();
@@ -200,23 +185,15 @@ public final class MetricsCatalog {
             gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
                     .maxMemory()));
 
-    private final Options options;
-    private final NodeMetrics metrics;
-    private final ClusterAdmin cluster;
-    private final ClientCounters clients;
-    private final Transport transport;
-
     /** The name, type and help text of a metric, and the function that reads its samples. */
     private record MetricDefinition(
             String name, Metric.Type type, String help, Function<MetricSources, List<Sample>> samples) {}
 
     /** The sources of all metric values, captured at one moment. */
     private record MetricSources(
-            Options options,
-            NodeMetrics metrics,
+            ProcessResources host,
             ClusterAdmin cluster,
             ClientCounters clients,
-            Transport transport,
             NodeStatus status,
             Map<String, Long> counts,
             Health health) {
@@ -242,7 +219,9 @@ public final class MetricsCatalog {
 
         List<Sample> commands() {
             List<Sample> samples = new ArrayList<>();
-            metrics.commandsOfAllGroups().forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
+            host.metrics()
+                    .commandsOfAllGroups()
+                    .forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
             return samples;
         }
 
@@ -263,18 +242,11 @@ public final class MetricsCatalog {
         }
     }
 
-    public MetricsCatalog(ProcessResources host, ClusterAdmin cluster, ClientCounters clients) {
-        this.options = host.options();
-        this.metrics = host.metrics();
-        this.cluster = cluster;
-        this.clients = clients;
-        this.transport = host.transport();
-    }
+    private MetricsCatalog() {}
 
     /** Returns the current values of all metrics. Thread-safe. */
-    public List<Metric> read(Health health) {
-        MetricSources now = new MetricSources(
-                options, metrics, cluster, clients, transport, cluster.status(), cluster.metrics(), health);
+    static List<Metric> read(ProcessResources host, ClusterAdmin cluster, ClientCounters clients, Health health) {
+        MetricSources now = new MetricSources(host, cluster, clients, cluster.status(), cluster.metrics(), health);
         return ALL.stream()
                 .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
                 .toList();
@@ -282,6 +254,10 @@ public final class MetricsCatalog {
 
     private static MetricDefinition gauge(String name, String help, ToDoubleFunction<MetricSources> value) {
         return new MetricDefinition(name, Metric.Type.GAUGE, help, now -> one(value.applyAsDouble(now)));
+    }
+
+    private static MetricDefinition gauge(String name, String help) {
+        return gauge(name, help, now -> now.count(name));
     }
 
     /** Defines a gauge that has no sample while its value is unknown. */

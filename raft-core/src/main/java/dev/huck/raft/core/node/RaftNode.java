@@ -31,6 +31,7 @@ import dev.huck.raft.core.replica.loop.RaftEventLoop;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.server.machine.MachineSource;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -251,7 +252,17 @@ public final class RaftNode extends AbstractNode {
      * thread.
      */
     public NodeMemoryView memory() {
-        return new RaftNodeMemoryView(host.budget(), loop, clients::replicatedClients);
+        ReplicatedClientState replicated = clients.replicatedClients();
+        return new NodeMemoryView(
+                host.budget().held(),
+                loop.forwardedBytesExceptNewest(),
+                loop.messagesHeldBack(),
+                loop.deferredBytes(),
+                loop.arrivals().view(),
+                replicated.blockedCommands().size(),
+                replicated.sessions().size(),
+                replicated.sessions().bytes(),
+                replicated.sessions()::recomputeBytes);
     }
 
     @Override

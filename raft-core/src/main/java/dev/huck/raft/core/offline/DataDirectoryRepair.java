@@ -2,31 +2,32 @@ package dev.huck.raft.core.offline;
 
 import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.replica.recovery.OfflineRecovery;
+import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Repairs damage in a stopped node's directory in the same way as the node's next start would. */
-final class DataDirectoryRepair implements DirectoryChange {
-    private final OfflineNodeDirectory node;
-    private final boolean isOpened;
-    private final List<DirectoryDamage> damages;
-
-    /**
-     * Plans the repair.
-     *
-     * @param isOpened whether the log can be opened and its end is known
-     */
-    DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<DirectoryDamage> damages) {
-        this.node = node;
-        this.isOpened = isOpened;
-        this.damages = damages;
-    }
+/**
+ * Repairs damage in a stopped node's directory in the same way as the node's next start would.
+ *
+ * @param isOpened whether the log can be opened and its end is known
+ */
+record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<DirectoryDamage> damages)
+        implements DirectoryChange {
 
     private static boolean isLogDamage(DirectoryDamage damage) {
         return damage.file().equals(LogFolder.NAME);
+    }
+
+    private @Nullable DirectoryDamage firstLogDamage() {
+        return damages.stream()
+                .filter(DataDirectoryRepair::isLogDamage)
+                .findFirst()
+                .orElse(null);
     }
 
     @Override
@@ -44,10 +45,7 @@ final class DataDirectoryRepair implements DirectoryChange {
                 steps.add("Keep " + damage.file() + " as " + damage.file() + ".bad, and use the previous snapshot.");
             }
         }
-        DirectoryDamage first = damages.stream()
-                .filter(DataDirectoryRepair::isLogDamage)
-                .findFirst()
-                .orElse(null);
+        DirectoryDamage first = firstLogDamage();
         if (first != null && canTruncateAt(first)) {
             steps.add("Truncate the log before entry " + first.index()
                     + ", and save the intact entries after it in the file remnant.");
@@ -68,10 +66,7 @@ final class DataDirectoryRepair implements DirectoryChange {
 
     @Override
     public List<String> losses() {
-        DirectoryDamage first = damages.stream()
-                .filter(DataDirectoryRepair::isLogDamage)
-                .findFirst()
-                .orElse(null);
+        DirectoryDamage first = firstLogDamage();
         if (first == null) {
             return List.of();
         }
@@ -87,9 +82,18 @@ final class DataDirectoryRepair implements DirectoryChange {
     public List<String> carryOut() {
         return node.change(environment -> {
             try (NodeFile file = NodeFile.open(environment.disk());
-                    OfflineRecovery repair = OfflineRecovery.begin(environment, file)) {
-                return repair.describeRepairs();
+                    StartupLogRecovery log = OfflineRecovery.open(environment, file)) {
+                return log.events().stream().map(DataDirectoryRepair::describe).toList();
             }
         });
+    }
+
+    private static String describe(NodeEvent event) {
+        if (event instanceof NodeEvent.LogSetAside setAside) {
+            return "The damaged log is kept as " + setAside.name() + ".";
+        }
+        return event instanceof NodeEvent.LogDamaged damaged
+                ? damaged.lost() + " entries are lost here. When the node runs, it gets them back from the others."
+                : event.toString();
     }
 }

@@ -66,14 +66,14 @@ final class DataDirectoryScan {
     /**
      * Reads and verifies all files in a node's directory.
      *
-     * @param log opens a copy of the log
+     * @param log the log's folder
      * @throws IOException if something can't be read for another reason than damage
      */
-    static DataDirectoryScan scan(Disk disk, LogCopySource log, Consumer<DirectoryDamage> damages) throws IOException {
+    static DataDirectoryScan scan(Disk disk, Path log, Consumer<DirectoryDamage> damages) throws IOException {
         DataDirectoryScan found = new DataDirectoryScan(damages);
         found.readIdentity(disk);
         found.readSnapshots(disk);
-        try (TemporaryLogCopy copy = log.copy()) {
+        try (TemporaryLogCopy copy = TemporaryLogCopy.of(log)) {
             if (copy != null) {
                 found.readLog(copy);
             }
@@ -81,12 +81,6 @@ final class DataDirectoryScan {
         found.readSalvagedTail(disk);
         found.checkConsistency();
         return found;
-    }
-
-    /** Opens a copy of the log. */
-    interface LogCopySource {
-        @Nullable
-        TemporaryLogCopy copy() throws IOException;
     }
 
     private void report(String file, long index, String what) {

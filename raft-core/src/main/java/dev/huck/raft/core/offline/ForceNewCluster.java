@@ -23,6 +23,7 @@ import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
 import dev.huck.raft.core.replica.recovery.OfflineRecovery;
+import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -46,27 +47,14 @@ import org.jspecify.annotations.Nullable;
  * cluster, and the operation can be repeated. In the opposite order, the old cluster would have a leader that was never
  * elected.
  */
-final class ForceNewCluster implements DirectoryChange {
+record ForceNewCluster(
+        OfflineNodeDirectory node,
+        NodeRecord record,
+        DataDirectoryScan found,
+        @Nullable OperatorDroppedCommands dropped)
+        implements DirectoryChange {
     /** The name given to a node whose identity is lost. */
     private static final String SURVIVOR = "survivor";
-
-    private final OfflineNodeDirectory node;
-    private final NodeRecord record;
-    private final DataDirectoryScan found;
-    private final boolean isIdentityLost;
-    private final @Nullable OperatorDroppedCommands dropped;
-
-    private ForceNewCluster(
-            OfflineNodeDirectory node,
-            NodeRecord record,
-            DataDirectoryScan found,
-            @Nullable OperatorDroppedCommands dropped) {
-        this.node = node;
-        this.record = record;
-        this.found = found;
-        this.dropped = dropped;
-        this.isIdentityLost = found.record() == null;
-    }
 
     static ForceNewCluster plan(
             OfflineNodeDirectory node, DataDirectoryScan found, @Nullable OperatorDroppedCommands dropped) {
@@ -100,26 +88,22 @@ final class ForceNewCluster implements DirectoryChange {
         List<Member> members = named.isEmpty() ? configuration.members() : named;
         boolean alone = members.size() == 1;
         long store = alone ? members.get(0).storeId() : new SecureRandom().nextLong();
-        return new NodeRecord(
-                0,
-                alone ? members.get(0).nodeId() : SURVIVOR,
-                store == 0 ? 1 : store,
-                members.isEmpty() ? "" : members.get(0).address(),
-                new HardState(0, 0),
-                new DataDirectoryIncarnation(1, 1),
-                true,
-                true,
-                false,
-                DataLossCause.NONE,
-                NodeRecord.ALL,
-                "",
-                Durability.HIGH,
-                Map.of());
+        String id = alone ? members.get(0).nodeId() : SURVIVOR;
+        String address = members.isEmpty() ? "" : members.get(0).address();
+        return NodeRecord.create(0, id, store == 0 ? 1 : store, address, 0, "", Durability.HIGH)
+                .withIncarnation(new DataDirectoryIncarnation(1, 1))
+                .withHeard()
+                .withFounded(true)
+                .withClean(false);
     }
 
     private static HuckException noClusterData() {
         return new HuckException.StartFailed(
                 "ERR this node has no data of a cluster yet: empty its directory and start it without --join", null);
+    }
+
+    private boolean isIdentityLost() {
+        return found.record() == null;
     }
 
     private Member self() {
@@ -152,7 +136,7 @@ final class ForceNewCluster implements DirectoryChange {
     @Override
     public List<String> steps() {
         List<String> steps = new ArrayList<>();
-        if (isIdentityLost) {
+        if (isIdentityLost()) {
             steps.add("Create the missing file node: from now on, this node is " + record.nodeId()
                     + ", in a cluster with a new id.");
         } else {
@@ -184,7 +168,7 @@ final class ForceNewCluster implements DirectoryChange {
                     + " lost power, the last entries that it acknowledged are missing here too.");
         }
         Member present = found.configuration().member(record.storeId());
-        if (isIdentityLost && present == null) {
+        if (isIdentityLost() && present == null) {
             losses.add("It is unknown which member this was, and whether it was lagging: check the other remaining"
                     + " directories first.");
         } else if (present == null || !present.votesInNew()) {
@@ -233,14 +217,14 @@ final class ForceNewCluster implements DirectoryChange {
         boolean hasGroups = node.hasGroups();
         List<String> nextSteps = nextSteps();
         return node.change(environment -> {
-            if (isIdentityLost) {
+            if (isIdentityLost()) {
                 NodeFile.setAside(environment.disk());
             }
             try (NodeFile file = NodeFile.open(environment.disk())) {
                 if (hasGroups) {
                     file.markGroups(); // A new file would have the format of a cluster without groups.
                 }
-                file.write(singleNodeRecord(environment.random().nextLong()));
+                file.write(singleNodeRecord(environment.randomId()));
                 if (found.isLogIntact() && dropped == null) {
                     // An existing salvaged tail does not belong to the intact log that was checked.
                     SalvagedTailFile.delete(environment.disk());
@@ -248,7 +232,7 @@ final class ForceNewCluster implements DirectoryChange {
                     salvage(environment, kept);
                 }
                 ForcedClusterMarker.create(environment.disk());
-                try (OfflineRecovery log = OfflineRecovery.begin(environment, file)) {
+                try (StartupLogRecovery log = OfflineRecovery.open(environment, file)) {
                     append(environment, log);
                 }
                 // If the log was missing, opening it has recorded a data loss, which is cleared here.
@@ -278,8 +262,8 @@ final class ForceNewCluster implements DirectoryChange {
      * Creates the node record for the new one-node cluster. The incarnations of the old members and any pending
      * recovery are cleared, as no other node could send missing entries.
      */
-    private NodeRecord singleNodeRecord(long random) {
-        return record.withCluster(random == 0 ? 1 : random)
+    private NodeRecord singleNodeRecord(long clusterId) {
+        return record.withCluster(clusterId)
                 .withHardState(new HardState(found.newestTerm() + 1, 0))
                 .withLoss(DataLossCause.NONE)
                 .withClean(true)
@@ -327,7 +311,7 @@ final class ForceNewCluster implements DirectoryChange {
         }
     }
 
-    private void append(ProductionEnvironment environment, OfflineRecovery log) throws IOException {
+    private void append(ProductionEnvironment environment, StartupLogRecovery log) throws IOException {
         Configuration old = found.configuration();
         Configuration alone = new Configuration(0, List.of(self()), old.settings(), old.machine());
         long stamp = Math.max(environment.wallNanos(), found.stampEnd());

@@ -15,22 +15,11 @@ import java.util.List;
  * Copies a node's log into another log store. The copy replaces the log once it is synced and has been compared with
  * it, entry by entry.
  */
-final class LogStoreConversion implements DirectoryChange {
+record LogStoreConversion(
+        OfflineNodeDirectory node, DirectoryCheck log, String sourceBackend, LogStoreProvider targetProvider)
+        implements DirectoryChange {
     /** The folder of a new log that is to replace the current one. */
     static final String NEW_LOG_FOLDER = "log.new";
-
-    private final OfflineNodeDirectory node;
-    private final DirectoryCheck log;
-    private final String sourceBackend;
-    private final LogStoreProvider targetProvider;
-
-    private LogStoreConversion(
-            OfflineNodeDirectory node, DirectoryCheck log, String sourceBackend, LogStoreProvider targetProvider) {
-        this.node = node;
-        this.log = log;
-        this.sourceBackend = sourceBackend;
-        this.targetProvider = targetProvider;
-    }
 
     static LogStoreConversion plan(OfflineNodeDirectory node, DataDirectoryScan found, String backend) {
         LogStoreProvider targetProvider = Providers.choose(LogStoreProvider.class, LogStoreProvider::name, backend);

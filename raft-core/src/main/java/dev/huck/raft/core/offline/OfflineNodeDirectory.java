@@ -156,10 +156,6 @@ public final class OfflineNodeDirectory implements NodeDirectory {
         return directory;
     }
 
-    private @Nullable TemporaryLogCopy copyOfLog() throws IOException {
-        return TemporaryLogCopy.of(LogFolder.in(directory));
-    }
-
     @Override
     public DirectoryInfo info() {
         List<DirectoryDamage> damages = new ArrayList<>();
@@ -174,7 +170,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     private DataDirectoryScan scan(Consumer<DirectoryDamage> damages) {
         ensureLocked();
         try {
-            return DataDirectoryScan.scan(disk, this::copyOfLog, damages);
+            return DataDirectoryScan.scan(disk, LogFolder.in(directory), damages);
         } catch (IOException e) {
             throw IoErrors.startFailed(e);
         }
@@ -183,7 +179,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     @Override
     public void read(long from, long to, Consumer<LoggedEntry> sink) {
         ensureLocked();
-        try (TemporaryLogCopy log = copyOfLog()) {
+        try (TemporaryLogCopy log = TemporaryLogCopy.of(LogFolder.in(directory))) {
             if (log == null) {
                 return;
             }

@@ -1,14 +1,11 @@
 package dev.huck.raft.core.offline;
 
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A temporary folder, readable by its owner only; deleted when closed and when the process is terminated. */
 final class TemporaryFolder implements AutoCloseable {
@@ -59,20 +56,7 @@ final class TemporaryFolder implements AutoCloseable {
 
     private void delete() {
         try {
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-                        throws IOException {
-                    Files.delete(visited);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            FileSystemDisk.deleteAll(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -159,7 +159,7 @@ class DataLossRecoveryTest {
         cluster.run(200);
         assertFalse(late.isEmpty());
         long before = victim.runningRaft().term();
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(400);
         assertTrue(victim.runningRaft().term() > before);
         late.removeIf(message -> message.term() > before);
@@ -197,7 +197,7 @@ class DataLossRecoveryTest {
         assertEquals(term, victim.runningRaft().term());
         cluster.cutOff.add(other(leader, victim).id);
         cluster.run(200);
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(300);
         assertEquals(Role.FOLLOWER, victim.runningRaft().role());
     }

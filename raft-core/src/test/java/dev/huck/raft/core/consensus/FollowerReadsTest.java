@@ -128,7 +128,7 @@ class FollowerReadsTest {
 
     @Test
     void followerRejectsLeaderOnlyReads() {
-        follower.step(new RaftEvent.Read(1));
+        follower.step(new RaftEvent.Read(1, false));
         assertEquals(
                 List.of(new RaftEffect.Rejected(1, RejectionReason.NOT_LEADER)),
                 follower.effectsOfType(RaftEffect.Rejected.class));

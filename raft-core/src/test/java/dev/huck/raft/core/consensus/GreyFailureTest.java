@@ -129,13 +129,13 @@ class GreyFailureTest {
     @Test
     void leaderGetsALongerDiskTimeoutWhileWritingALargeCommand() {
         first.slowDisk = true;
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
         cluster.run(12_000);
         assertEquals(first.id, leader().id);
         first.write();
         cluster.run(1_000);
         assertEquals(first.id, leader().id);
-        first.step(new RaftEvent.Propose(2, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(2, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
         cluster.run(12_500 + THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
@@ -150,7 +150,7 @@ class GreyFailureTest {
             sent[0] += large ? 1 : 0;
             return large;
         };
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
         cluster.run(12_000);
         assertEquals(2, sent[0]);
         cluster.run(1_500);
@@ -161,7 +161,7 @@ class GreyFailureTest {
     @Test
     void followersWaitLongerForTheLeaderWhileALargeCommandIsUnapplied() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
         cluster.run(100);
         long term = first.runningRaft().term();
         pause(first);
@@ -177,7 +177,7 @@ class GreyFailureTest {
 
     @Test
     void electionTimeoutIsNormalAgainOnceTheLargeCommandIsApplied() {
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
         cluster.run(THREE_TIMEOUTS_MILLIS);
         pause(first);
         cluster.run(1_500);
@@ -276,13 +276,13 @@ class GreyFailureTest {
     void nodeThatDeclinedLeadershipAcceptsItAfterItsStateMachineIsRebuilt() {
         ScriptedNode suspect = cluster.host(first.id == 1 ? 2 : 1);
         suspect.step(new RaftEvent.StateMachineSuspect());
-        first.step(new RaftEvent.TransferLeadership());
+        first.step(new RaftEvent.TransferLeadership(0));
         cluster.run(700);
         assertEquals(first.id, leader().id, "a leader with a healthy state machine keeps leading");
         suspect.step(new RaftEvent.StateMachineRebuilt(0, 0));
         cluster.cutOff.add(6 - first.id - suspect.id);
         cluster.run(700);
-        first.step(new RaftEvent.TransferLeadership());
+        first.step(new RaftEvent.TransferLeadership(0));
         cluster.deliverAll();
         assertEquals(1, leaderships(suspect));
     }

@@ -17,7 +17,7 @@ class HealthyClusterTest {
         int commands = 0;
         int reads = 0;
         for (int second = 0; second < 600; second++) {
-            leader.step(new RaftEvent.Read(++reads));
+            leader.step(new RaftEvent.Read(++reads, false));
             if (second % 60 < 30) { // Half of the time there are no writes, only heartbeats.
                 cluster.propose(leader, "x" + ++commands);
             }

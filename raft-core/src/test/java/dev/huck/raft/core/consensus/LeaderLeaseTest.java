@@ -58,7 +58,7 @@ class LeaderLeaseTest {
         assertTrue(hasLease());
         cluster.cutOff.add(leader.id); // Cutting off the leader keeps the transferee from catching up at once.
         cluster.propose(leader, "a");
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         assertTrue(cluster.network.stream().noneMatch(TimeoutNow.class::isInstance));
         assertFalse(hasLease());
     }
@@ -66,7 +66,7 @@ class LeaderLeaseTest {
     @Test
     void leaseStaysVoidForTheTermOnceTimeoutNowWasSent() {
         cluster.drop = TimeoutNow.class::isInstance;
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(2000);
         assertEquals(Role.LEADER, leader.runningRaft().role());
         assertFalse(hasLease(), "the offer may still arrive");
@@ -89,7 +89,8 @@ class LeaderLeaseTest {
     void leaseIsVoidAfterAPauseUntilALaterHeartbeatIsConfirmed() {
         assertTrue(hasLease());
         cluster.now += 310 * MILLIS; // This jump is shorter than a lease, but long enough to count as a process pause.
-        leader.step(new RaftEvent.Propose(99, java.util.List.of(dev.huck.raft.api.Command.of("a")), cluster.now, 1));
+        leader.step(
+                new RaftEvent.Propose(99, java.util.List.of(dev.huck.raft.api.Command.of("a")), cluster.now, 1, null));
         assertFalse(hasLease());
         cluster.deliverAll();
         assertFalse(hasLease(), "an answer to what left before the pause");

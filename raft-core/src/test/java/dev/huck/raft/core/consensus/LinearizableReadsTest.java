@@ -18,7 +18,7 @@ class LinearizableReadsTest {
     void readIsConfirmedByAHeartbeatRoundSentAfterItArrived() {
         ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
         ScriptedNode leader = cluster.elect();
-        leader.step(new RaftEvent.Read(1));
+        leader.step(new RaftEvent.Read(1, false));
         assertTrue(leader.effectsOfType(RaftEffect.ReadReady.class).isEmpty());
         cluster.deliverAll();
         assertEquals(1, leader.effectsOfType(RaftEffect.ReadReady.class).size());
@@ -37,7 +37,7 @@ class LinearizableReadsTest {
         cluster.cutOff.clear();
         cluster.frozen.clear();
         assertEquals(Role.LEADER, old.runningRaft().role());
-        old.step(new RaftEvent.Read(1));
+        old.step(new RaftEvent.Read(1, false));
         assertTrue(old.effectsOfType(RaftEffect.Rejected.class).isEmpty(), "it does not know yet");
         cluster.deliverAll();
         assertTrue(old.effectsOfType(RaftEffect.ReadReady.class).isEmpty());
@@ -51,7 +51,7 @@ class LinearizableReadsTest {
                 && !append.entries().isEmpty();
         ScriptedNode leader = cluster.elect();
         long opening = leader.runningRaft().last().index();
-        leader.step(new RaftEvent.Read(1));
+        leader.step(new RaftEvent.Read(1, false));
         cluster.run(1000);
         assertEquals(
                 Role.LEADER,
@@ -71,7 +71,7 @@ class LinearizableReadsTest {
         ScriptedNode leader = cluster.elect();
         cluster.drop = message -> message instanceof RaftMessage.AppendReply;
         for (int batch = 1; batch <= ReadIndex.MAX_PENDING_READS + 2; batch++) {
-            leader.step(new RaftEvent.Read(batch));
+            leader.step(new RaftEvent.Read(batch, false));
         }
         assertEquals(4096, leader.runningRaft().memoryUsage().reads());
         assertEquals(
@@ -124,7 +124,7 @@ class LinearizableReadsTest {
         ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
         ScriptedNode leader = cluster.elect();
         cluster.drop = message -> message instanceof RaftMessage.TimeoutNow;
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(200);
         assertFalse(cluster.now < leader.runningRaft().leaseUntil());
     }

@@ -328,7 +328,7 @@ class LogReplicatorTest {
         ScriptedNode leader = cluster.elect();
         cluster.propose(leader, "a");
         cluster.deliverAll();
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.deliverAll();
         assertEquals(Role.FOLLOWER, leader.runningRaft().role());
         ScriptedNode next = cluster.elect();
@@ -652,11 +652,11 @@ class LogReplicatorTest {
         ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
         ScriptedNode leader = cluster.elect();
         cluster.drop = message -> message instanceof RaftMessage.TimeoutNow;
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(1000);
         assertEquals(Role.LEADER, leader.runningRaft().role());
         cluster.drop = message -> false;
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.run(100);
         assertFalse(leader.runningRaft().role() == Role.LEADER);
     }

@@ -162,7 +162,7 @@ class MembershipChangeQuorumCheckTest {
     @Test
     void pendingChangeIsRefusedWhenTheLeaderTransfersLeadership() {
         remove(1, second);
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         cluster.deliverAll();
         assertEquals(RejectionReason.TRANSFERRING, ended().get(0).reason());
         assertFalse(isJoint());
@@ -282,7 +282,7 @@ class MembershipChangeQuorumCheckTest {
     @Test
     void leaderPromotesNoMemberDuringALeadershipTransfer() {
         List<RaftMessage> late = startPendingPromotion();
-        leader.step(new RaftEvent.TransferLeadership());
+        leader.step(new RaftEvent.TransferLeadership(0));
         late.forEach(cluster::deliver);
         assertEquals(VotingStatus.JOINING, voting(4));
     }

@@ -28,7 +28,7 @@ class RemoveReaddNodeTest {
     private static ScriptedNode leaderBut(ScriptedRaftCluster cluster, long id) {
         ScriptedNode leader = cluster.elect();
         if (leader.id == id) {
-            leader.step(new RaftEvent.TransferLeadership());
+            leader.step(new RaftEvent.TransferLeadership(0));
             cluster.run(1_000);
             leader = cluster.elect();
         }

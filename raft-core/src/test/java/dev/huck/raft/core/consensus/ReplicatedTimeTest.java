@@ -24,7 +24,7 @@ class ReplicatedTimeTest {
 
     /** Proposes a command with a wall clock that is off by the given amount, and returns the entry's timestamp. */
     private long proposeAndGetTimestamp(long clockError) {
-        leader.step(new RaftEvent.Propose(1, List.of(Command.of("a")), cluster.now + EPOCH + clockError, 1));
+        leader.step(new RaftEvent.Propose(1, List.of(Command.of("a")), cluster.now + EPOCH + clockError, 1, null));
         long stamp = leader.runningRaft().lastStamp();
         cluster.deliverAll();
         return stamp;
@@ -60,7 +60,7 @@ class ReplicatedTimeTest {
         assertEquals(before + 1, proposeAndGetTimestamp(-HOUR));
         cluster.run(1_000);
         long later = proposeAndGetTimestamp(0);
-        leader.step(new RaftEvent.Propose(2, Collections.nCopies(1000, Command.of("a")), 0, 1));
+        leader.step(new RaftEvent.Propose(2, Collections.nCopies(1000, Command.of("a")), 0, 1, null));
         assertEquals(later + 1, leader.runningRaft().lastStamp());
         assertEquals(later + 1001, proposeAndGetTimestamp(0));
         cluster.run(1_000);

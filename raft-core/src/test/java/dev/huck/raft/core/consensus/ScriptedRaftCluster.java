@@ -359,7 +359,7 @@ final class ScriptedRaftCluster {
     }
 
     void propose(ScriptedNode host, String name) {
-        host.step(new RaftEvent.Propose(++batches, List.of(Command.of(name)), now, 7));
+        host.step(new RaftEvent.Propose(++batches, List.of(Command.of(name)), now, 7, null));
     }
 
     /**

@@ -18,6 +18,7 @@ import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -176,7 +177,8 @@ class OutdatedDirectoryDetectionTest {
             receiveFrom("127.0.0.1:3", copy, query(9));
             PeerEnvelope asked = sent(MemberStatusMessage.StatusRequest.class);
             long call = ((MemberStatusMessage.StatusRequest) asked.message()).call();
-            receiveFrom("127.0.0.1:2", known, new MemberStatusMessage.StatusReply(call, OTHER, Role.FOLLOWER));
+            receiveFrom(
+                    "127.0.0.1:2", known, new MemberStatusMessage.StatusReply(call, OTHER, Role.FOLLOWER, Map.of()));
             assertEquals(
                     new OutdatedIncarnation(OTHER, copy.number(), copy.run(), 5),
                     sent(OutdatedIncarnation.class).message());

@@ -28,11 +28,6 @@ public final class SingleNodeInvariantChecker {
     private long commit;
     private @Nullable Configuration configuration;
 
-    /** Creates checks that throw an {@link AssertionError}, which stops the node. */
-    public SingleNodeInvariantChecker() {
-        this(THROW);
-    }
-
     public SingleNodeInvariantChecker(InvariantViolationReporter report) {
         this.progress = new TermAndIndexMonotonicityCheck(report);
         this.appendOnly = new LeaderAppendOnly(report);

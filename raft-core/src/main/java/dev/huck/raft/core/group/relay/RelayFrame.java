@@ -1,11 +1,11 @@
 package dev.huck.raft.core.group.relay;
 
 import dev.huck.raft.core.group.env.GroupFrames;
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +50,13 @@ record RelayFrame(
         GroupFrames.putHeader(out, clusterId, GroupFrames.RELAY).put((byte) TYPES.indexOf(type));
         out.putLong(link).putLong(token).putLong(sequence).putLong(acknowledged);
         out.putShort((short) address.length).put(address).put(payload.duplicate());
-        return out.putInt(checksum(out.array())).array();
+        return Checksums.putTrailer(out.array());
     }
 
     /** Returns null if the bytes are not an undamaged frame. The payload is a view of the bytes. */
     static @Nullable RelayFrame decode(byte[] frame) {
         int end = frame.length - Integer.BYTES;
-        if (frame.length < FIXED_BYTES || ByteBuffer.wrap(frame).getInt(end) != checksum(frame)) {
+        if (frame.length < FIXED_BYTES || !Checksums.hasValidTrailer(frame)) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(frame, 0, end);
@@ -74,11 +74,5 @@ record RelayFrame(
         String sender = new String(frame, in.position(), length, StandardCharsets.UTF_8);
         ByteBuffer payload = in.position(in.position() + length).slice();
         return new RelayFrame(clusterId, TYPES.get(type), link, token, sequence, acknowledged, sender, payload);
-    }
-
-    private static int checksum(byte[] frame) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(frame, 0, frame.length - Integer.BYTES);
-        return (int) checksum.getValue();
     }
 }

@@ -52,21 +52,6 @@ public record Configuration(long index, List<Member> members, Settings settings,
         public static final Settings DEFAULT =
                 new Settings(Durability.HIGH, 100_000_000L, 600_000_000L, 1_200_000_000L, 100, SessionLimits.DEFAULT);
 
-        /**
-         * Creates settings with the default limits for client sessions.
-         *
-         * @param durability when a write counts as durable on a member
-         * @param driftPermille how far clocks may drift apart, in thousandths
-         */
-        public Settings(
-                Durability durability,
-                long heartbeatNanos,
-                long electionMinNanos,
-                long electionMaxNanos,
-                int driftPermille) {
-            this(durability, heartbeatNanos, electionMinNanos, electionMaxNanos, driftPermille, SessionLimits.DEFAULT);
-        }
-
         /** The settings of a cluster that a node with these options creates. */
         public static Settings of(Options options) {
             return new Settings(

@@ -3,7 +3,6 @@ package dev.huck.raft.core.model.entry;
 import dev.huck.raft.api.spi.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +11,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The encoding is: the number of listed steps (4 bytes), the first and last index (8 each), the term (8), the
  * entries' lowest and highest timestamp (8 each), the listed steps (8 each), and the CRC32C of all that (4). A listed step has its
  * entry's distance from the first index in the upper half, then its number, and in the lowest bit whether it was dropped.
+ *
+ * @param steps the results of {@link #listedStep}, in ascending order; not copied
  */
-public final class OutcomeRecord {
+@SuppressWarnings("ArrayRecordComponent") // these records are never compared
+public record OutcomeRecord(long first, long last, long term, long minStamp, long maxStamp, long[] steps) {
     private static final int FIXED_BYTES = Integer.BYTES + 5 * Long.BYTES + Integer.BYTES;
 
     /** How a write or a tick has ended. */
@@ -25,34 +27,9 @@ public final class OutcomeRecord {
         DROPPED
     }
 
-    private final long first;
-    private final long last;
-    private final long term;
-    private final long minStamp;
-    private final long maxStamp;
-    private final long[] steps;
-
-    /** @param steps the results of {@link #listedStep}, in ascending order; not copied */
-    public OutcomeRecord(long first, long last, long term, long minStamp, long maxStamp, long[] steps) {
-        this.first = first;
-        this.last = last;
-        this.term = term;
-        this.minStamp = minStamp;
-        this.maxStamp = maxStamp;
-        this.steps = steps;
-    }
-
     /** Encodes a step that was not accepted; {@code distance} is that of its entry from the record's first entry. */
     public static long listedStep(long distance, int number, Outcome outcome) {
         return distance << Integer.SIZE | (long) number << 1 | (outcome == Outcome.DROPPED ? 1 : 0);
-    }
-
-    public long first() {
-        return first;
-    }
-
-    public long last() {
-        return last;
     }
 
     /** Whether this record is about the given entry, and not about another history's entry with the same index. */
@@ -106,7 +83,7 @@ public final class OutcomeRecord {
         for (long step : steps) {
             out.putLong(step);
         }
-        return out.putInt(checksum(out.slice(0, out.position()))).array();
+        return Checksums.putTrailer(out.array());
     }
 
     /** Reads a record and moves past it; returns null, without moving, if the bytes are incomplete or damaged. */
@@ -116,7 +93,7 @@ public final class OutcomeRecord {
             return null;
         }
         int checked = FIXED_BYTES - Integer.BYTES + count * Long.BYTES;
-        if (checksum(in.slice(in.position(), checked)) != in.getInt(in.position() + checked)) {
+        if (Checksums.of(in.array(), in.position(), checked) != in.getInt(in.position() + checked)) {
             return null;
         }
         long[] steps = new long[in.getInt()];
@@ -125,11 +102,5 @@ public final class OutcomeRecord {
         Arrays.setAll(steps, i -> in.getLong());
         in.getInt();
         return record;
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes);
-        return (int) checksum.getValue();
     }
 }

@@ -41,11 +41,6 @@ public sealed interface MemberStatusMessage extends PeerMessage {
             statistics = Collections.unmodifiableMap(new TreeMap<>(statistics));
         }
 
-        /** Creates a reply that reports only the node's role. */
-        public StatusReply(long call, long storeId, Role role) {
-            this(call, storeId, role, new TreeMap<>());
-        }
-
         @Override
         public void handle(Handler handler) {
             handler.on(this);

@@ -29,6 +29,17 @@ public interface Disk {
      */
     void rename(String from, String to) throws IOException;
 
+    /** Replaces a file in the node's directory itself, atomically and durably, by way of a temporary file. */
+    default void replace(String name, String temporary, byte[] content) throws IOException {
+        try (File file = open(temporary)) {
+            file.truncate(0);
+            file.write(0, content, 0, content.length);
+            file.force();
+        }
+        rename(temporary, name);
+        forceFolder("");
+    }
+
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 

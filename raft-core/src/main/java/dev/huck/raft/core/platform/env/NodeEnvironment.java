@@ -38,6 +38,12 @@ public interface NodeEnvironment extends AutoCloseable {
      */
     RandomGenerator random();
 
+    /** Draws the id of a cluster, store or run, which is never 0. */
+    default long randomId() {
+        long id = random().nextLong();
+        return id == 0 ? 1 : id;
+    }
+
     /**
      * Returns the limits that have no option. In tests, small limits make rare cases common: an append split into
      * several messages, entries that must be read from the log store, a snapshot in many chunks.

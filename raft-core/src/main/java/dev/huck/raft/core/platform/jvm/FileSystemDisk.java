@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -172,7 +173,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder, ownerOnly(directory, "rwx------"));
         }
-        return new ChannelFile(path, openFile(path));
+        return new ChannelFile(path, openFile(path), () -> stopping);
     }
 
     /** Durably creates a folder that only the owner can read, unless it exists, and returns its path. */
@@ -191,7 +192,8 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
         return FileChannel.open(path, options, ownerOnly(path.resolveSibling(""), "rw-------"));
     }
 
-    private static FileAttribute<?>[] ownerOnly(Path near, String permissions) {
+    /** Returns the attribute for POSIX permissions; none if the path's file system lacks them. */
+    public static FileAttribute<?>[] ownerOnly(Path near, String permissions) {
         boolean posix = near.getFileSystem().supportedFileAttributeViews().contains("posix");
         return posix
                 ? new FileAttribute<?>[] {
@@ -250,7 +252,8 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
         deleteAll(folder(name));
     }
 
-    static void deleteAll(Path folder) throws IOException {
+    /** Deletes a file, or a folder with its content, if it exists. */
+    public static void deleteAll(Path folder) throws IOException {
         if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> list = Files.list(folder)) {
                 for (Path path : list.toList()) {
@@ -288,16 +291,18 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
     }
 
     /** A file accessed through a channel. */
-    private final class ChannelFile implements Disk.File {
+    static final class ChannelFile implements Disk.File {
         private final Path path;
         private final FileChannel channel;
+        private final BooleanSupplier isStopping;
         private long throttledAt = System.nanoTime();
         private long pausedNanos;
         private long throttleCalls;
 
-        ChannelFile(Path path, FileChannel channel) {
+        ChannelFile(Path path, FileChannel channel, BooleanSupplier isStopping) {
             this.path = path;
             this.channel = channel;
+            this.isStopping = isStopping;
         }
 
         @Override
@@ -352,7 +357,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             } else if (++throttleCalls % THROTTLE_CALLS_PER_SYNC == 0) {
                 force();
             }
-            if (stopping) {
+            if (isStopping.getAsBoolean()) {
                 throw new InterruptedIOException("the node is stopping");
             }
             throttledAt = System.nanoTime();

@@ -2,7 +2,6 @@ package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,7 +27,7 @@ public final class ReadOnlyDisk implements Disk {
 
     /** Opens a file at any path for reading. */
     public static Disk.File openFile(Path path) throws IOException {
-        return new ReadOnlyFile(FileChannel.open(path, StandardOpenOption.READ));
+        return new FileSystemDisk.ChannelFile(path, FileChannel.open(path, StandardOpenOption.READ), () -> false);
     }
 
     @Override
@@ -48,37 +47,5 @@ public final class ReadOnlyDisk implements Disk {
 
     private static UnsupportedOperationException refused() {
         return new UnsupportedOperationException("this directory is opened read-only");
-    }
-
-    private record ReadOnlyFile(FileChannel channel) implements Disk.File {
-        @Override
-        public long length() throws IOException {
-            return channel.size();
-        }
-
-        @Override
-        public int read(long position, byte[] bytes, int offset, int length) throws IOException {
-            return channel.read(ByteBuffer.wrap(bytes, offset, length), position);
-        }
-
-        @Override
-        public void write(long position, byte[] bytes, int offset, int length) {
-            throw refused();
-        }
-
-        @Override
-        public void truncate(long length) {
-            throw refused();
-        }
-
-        @Override
-        public void force() {
-            throw refused();
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
-        }
     }
 }

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +91,7 @@ public final class BootstrapVoteFile {
         byte[] bytes;
         try (Disk.File file = disk.open(NAME)) {
             bytes = new byte[(int) Math.min(file.length(), MAX_BYTES)];
-            if (!FileReads.tryReadFully(file, 0, bytes, 0, bytes.length) || !isIntact(bytes)) {
+            if (!FileReads.tryReadFully(file, 0, bytes, 0, bytes.length) || !Checksums.hasValidTrailer(bytes)) {
                 throw new IOException("the file " + NAME
                         + " is damaged, which says whether this node may create a cluster. The node has no data yet:"
                         + " empty its directory and start it again");
@@ -117,17 +117,6 @@ public final class BootstrapVoteFile {
         return bytes;
     }
 
-    private static boolean isIntact(byte[] bytes) {
-        int covered = bytes.length - CHECKSUM;
-        return covered > 0 && ByteBuffer.wrap(bytes).getInt(covered) == checksum(bytes, covered);
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, 0, length);
-        return (int) checksum.getValue();
-    }
-
     /**
      * Stores a bootstrap decision, replacing the previous one.
      *
@@ -142,14 +131,7 @@ public final class BootstrapVoteFile {
         out.putInt(name.length).put(name);
         out.putLong(vote.cluster());
         out.putInt(vote.first().length).put(vote.first());
-        out.putInt(checksum(bytes, out.position()));
-        try (Disk.File file = disk.open(TEMPORARY)) {
-            file.truncate(0);
-            file.write(0, bytes, 0, bytes.length);
-            file.force();
-        }
-        disk.rename(TEMPORARY, NAME);
-        disk.forceFolder("");
+        disk.replace(NAME, TEMPORARY, Checksums.putTrailer(bytes));
     }
 
     /**

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /** Helpers that read an exact number of bytes from a {@link Disk.File}. */
-final class FileReads {
+public final class FileReads {
     private static final Logger LOG = EngineLogger.of(FileReads.class);
     private static final int MAX_ATTEMPTS = 4;
     private static final long RETRY_DELAY_NANOS = 100_000_000;
@@ -54,7 +54,8 @@ final class FileReads {
      *
      * @return false if the file ends too early
      */
-    static boolean readFully(Disk.File file, long position, byte[] bytes, int offset, int length) throws IOException {
+    public static boolean readFully(Disk.File file, long position, byte[] bytes, int offset, int length)
+            throws IOException {
         int done = 0;
         while (done < length) {
             int read = file.read(position + done, bytes, offset + done, length - done);

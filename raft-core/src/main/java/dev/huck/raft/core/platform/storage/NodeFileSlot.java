@@ -4,13 +4,13 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.EnumCodes;
 import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.entry.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,6 @@ record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
     /** The format of a node whose cluster has groups. It has the same fields, but builds without groups refuse it. */
     private static final int FORMAT_WITH_GROUPS = 4;
 
-    private static final int CHECKSUM_AT = SIZE - 4;
     private static final int FOUNDED = 1;
     private static final int CLEAN = 2;
     private static final int HEARD = 4;
@@ -55,7 +54,7 @@ record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
         new TreeMap<>(record.seen())
                 .forEach((store, seen) ->
                         out.putLong(store).putLong(seen.number()).putLong(seen.run()));
-        return out.putInt(CHECKSUM_AT, checksum(out.array())).array();
+        return Checksums.putTrailer(out.array());
     }
 
     /**
@@ -67,7 +66,7 @@ record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
      */
     static @Nullable NodeFileSlot decode(byte[] slot) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(slot);
-        if (in.getInt(CHECKSUM_AT) != checksum(slot) || in.getLong() != MAGIC) {
+        if (!Checksums.hasValidTrailer(slot) || in.getLong() != MAGIC) {
             return null;
         }
         int format = in.getInt();
@@ -109,12 +108,6 @@ record NodeFileSlot(long sequence, NodeRecord record, boolean hasGroups) {
                         durability,
                         seen),
                 format == FORMAT_WITH_GROUPS);
-    }
-
-    private static int checksum(byte[] slot) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(slot, 0, CHECKSUM_AT);
-        return (int) checksum.getValue();
     }
 
     private static void putText(ByteBuffer out, String text) {

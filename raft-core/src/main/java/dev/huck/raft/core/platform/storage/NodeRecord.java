@@ -73,6 +73,32 @@ public record NodeRecord(
         seen = Map.copyOf(seen);
     }
 
+    /** Returns the record of a new node: one that has no entries, has lost nothing, and has not voted in its term. */
+    public static NodeRecord create(
+            long clusterId,
+            String nodeId,
+            long storeId,
+            String address,
+            long term,
+            String bootId,
+            Durability durability) {
+        return new NodeRecord(
+                clusterId,
+                nodeId,
+                storeId,
+                address,
+                new HardState(term, 0),
+                DataDirectoryIncarnation.NONE,
+                true, // A new node has no earlier incarnation that a peer would have to acknowledge.
+                false,
+                true,
+                DataLossCause.NONE,
+                ALL,
+                bootId,
+                durability,
+                Map.of());
+    }
+
     private static void checkFits(String what, String text) {
         int length = text.getBytes(StandardCharsets.UTF_8).length;
         if (length > MAX_TEXT) {

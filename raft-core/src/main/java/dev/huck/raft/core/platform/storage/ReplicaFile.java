@@ -1,5 +1,6 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,14 +57,7 @@ public final class ReplicaFile {
 
     /** Writes the file, which is durable on return. */
     public static void write(Disk disk, ReplicaIdentity identity) throws IOException {
-        byte[] bytes = encode(identity);
-        try (Disk.File file = disk.open(TEMPORARY)) {
-            file.truncate(0);
-            file.write(0, bytes, 0, bytes.length);
-            file.force();
-        }
-        disk.rename(TEMPORARY, NAME);
-        disk.forceFolder("");
+        disk.replace(NAME, TEMPORARY, encode(identity));
     }
 
     /** Deletes the file durably, so that no start opens a folder whose deletion was interrupted. */
@@ -77,8 +70,7 @@ public final class ReplicaFile {
         String text = "group " + identity.group() + "\nid " + identity.groupId() + "\nkind " + identity.kind()
                 + "\nreplica " + identity.number() + "\nfounder " + identity.isFounder() + "\ncluster "
                 + Long.toHexString(identity.homeClusterId()) + "\n";
-        CRC32C checksum = new CRC32C();
-        checksum.update(text.getBytes(StandardCharsets.US_ASCII));
-        return (text + "crc32c " + Long.toHexString(checksum.getValue()) + "\n").getBytes(StandardCharsets.US_ASCII);
+        int checksum = Checksums.of(text.getBytes(StandardCharsets.US_ASCII), 0, text.length());
+        return (text + "crc32c " + Integer.toHexString(checksum) + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 }

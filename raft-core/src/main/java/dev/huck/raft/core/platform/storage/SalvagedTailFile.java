@@ -2,6 +2,7 @@ package dev.huck.raft.core.platform.storage;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,9 +84,7 @@ public final class SalvagedTailFile implements AutoCloseable {
         }
 
         private void write(byte[] record) throws IOException {
-            int covered = record.length - CHECKSUM;
-            ByteBuffer.wrap(record).putInt(covered, checksum(record, covered));
-            file.write(position, record, 0, record.length);
+            file.write(position, Checksums.putTrailer(record), 0, record.length);
             position += record.length;
         }
 
@@ -132,7 +130,7 @@ public final class SalvagedTailFile implements AutoCloseable {
         SalvagedTailFile opened = null;
         try {
             byte[] bytes = new byte[HEADER];
-            if (!FileReads.tryReadFully(file, 0, bytes, 0, HEADER) || !hasValidChecksum(bytes, HEADER)) {
+            if (!FileReads.tryReadFully(file, 0, bytes, 0, HEADER) || !Checksums.hasValidTrailer(bytes)) {
                 throw new CorruptSalvagedTailException(
                         "the file " + NAME + ", which records where a damaged log ended, is damaged");
             }
@@ -217,8 +215,7 @@ public final class SalvagedTailFile implements AutoCloseable {
             return null;
         }
         byte[] record = new byte[ENTRY_HEADER + length + CHECKSUM];
-        if (!FileReads.tryReadFully(file, position, record, 0, record.length)
-                || !hasValidChecksum(record, record.length)) {
+        if (!FileReads.tryReadFully(file, position, record, 0, record.length) || !Checksums.hasValidTrailer(record)) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(record).position(4);
@@ -227,17 +224,6 @@ public final class SalvagedTailFile implements AutoCloseable {
         byte[] payload = new byte[length];
         in.get(payload);
         return new LogEntry(index, term, payload);
-    }
-
-    private static boolean hasValidChecksum(byte[] record, int length) {
-        int covered = length - CHECKSUM;
-        return ByteBuffer.wrap(record).getInt(covered) == checksum(record, covered);
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, 0, length);
-        return (int) checksum.getValue();
     }
 
     /**

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code node.schema}: a copy of the cluster's recorded schema, with which a node refuses a program before it
@@ -41,8 +41,6 @@ public record SchemaFile(String schema, boolean hasOtherMembers) {
     }
 
     private static int checksum(byte[] file) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(file, Integer.BYTES, file.length - Integer.BYTES);
-        return (int) checksum.getValue();
+        return Checksums.of(file, Integer.BYTES, file.length - Integer.BYTES);
     }
 }

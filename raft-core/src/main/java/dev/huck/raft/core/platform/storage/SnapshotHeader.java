@@ -3,11 +3,11 @@ package dev.huck.raft.core.platform.storage;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationCodec;
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The header of a snapshot file: magic (8 bytes), format (4), length of the configuration (4), index (8), term (8),
@@ -38,7 +38,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
                 .putLong(stamp)
                 .putLong(digest)
                 .put(encoded);
-        return out.putInt(checksum(out.array())).array();
+        return Checksums.putTrailer(out.array());
     }
 
     /**
@@ -67,7 +67,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
         if (!FileReads.tryReadFully(file, 0, whole, 0, whole.length)) {
             throw new CorruptSnapshotException(name, "truncated in its header");
         }
-        if (ByteBuffer.wrap(whole).getInt(whole.length - CHECKSUM) != checksum(whole)) {
+        if (!Checksums.hasValidTrailer(whole)) {
             throw new CorruptSnapshotException(name, "wrong checksum of its header");
         }
         if (format != FORMAT && format != MARKER_FORMAT) {
@@ -96,11 +96,5 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
             // The checksum is correct, so this is not damage: a newer version wrote the header, or there is a bug.
             throw new IOException("the header of snapshot file " + name + " can't be read: " + e.getMessage(), e);
         }
-    }
-
-    private static int checksum(byte[] encoded) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(encoded, 0, encoded.length - CHECKSUM);
-        return (int) checksum.getValue();
     }
 }

@@ -5,10 +5,8 @@ import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
@@ -44,12 +42,12 @@ public final class DivergenceReporter {
                             + " {}. It serves nothing until it has been rebuilt. Either the machine is not deterministic,"
                             + " or this computer's memory or disk is unreliable",
                     where,
-                    addresses(finding.others()));
+                    peers.describe(finding.others()));
         } else if (finding.outlier() != 0) {
             LOG.error(
                     "the state of {} differs from that of all others, first {}; that node stops serving and rebuilds"
                             + " its machine",
-                    addresses(List.of(finding.outlier())),
+                    peers.describe(List.of(finding.outlier())),
                     where);
         } else {
             LOG.error(
@@ -57,7 +55,7 @@ public final class DivergenceReporter {
                             + " no majority to tell which is right, so all continue. Is the machine deterministic, and do"
                             + " all nodes run the same version of it? ({} members)",
                     where,
-                    addresses(finding.others()),
+                    peers.describe(finding.others()),
                     configuration.members().size());
         }
     }
@@ -67,18 +65,9 @@ public final class DivergenceReporter {
         return new NodeEvent.Diverged(
                 finding.index(),
                 finding.exact(),
-                finding.outlier() == 0 ? Optional.empty() : Optional.of(addresses(List.of(finding.outlier()))),
+                finding.outlier() == 0 ? Optional.empty() : Optional.of(peers.describe(List.of(finding.outlier()))),
                 finding.others().stream()
-                        .map(store -> addresses(List.of(store)))
+                        .map(store -> peers.describe(List.of(store)))
                         .toList());
-    }
-
-    private String addresses(Collection<Long> stores) {
-        return stores.stream()
-                .map(store -> {
-                    String address = peers.addressOf(store);
-                    return address == null ? "store " + Long.toHexString(store) : address;
-                })
-                .collect(Collectors.joining(", "));
     }
 }

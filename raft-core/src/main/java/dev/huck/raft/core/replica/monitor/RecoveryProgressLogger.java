@@ -8,7 +8,6 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -48,17 +47,8 @@ public final class RecoveryProgressLogger {
                             + " all voters; none has come from {}. Start the nodes that are down. If such a member never"
                             + " comes back, those that lost nothing can only continue without this node if they are a"
                             + " majority",
-                    waits.silent().isEmpty() ? "a leader" : addresses(waits.silent()));
+                    waits.silent().isEmpty() ? "a leader" : peers.describe(waits.silent()));
         }
-    }
-
-    private String addresses(List<Long> stores) {
-        return stores.stream()
-                .map(store -> {
-                    String address = peers.addressOf(store);
-                    return address == null ? "store " + Long.toHexString(store) : address;
-                })
-                .collect(Collectors.joining(", "));
     }
 
     public void logGivenUp(RaftEffect.DataLossAccepted givenUp, Configuration configuration) {

@@ -11,7 +11,8 @@ import java.util.List;
  * iteration's effects is executed.
  */
 public final class RuntimeInvariantChecker {
-    private final SingleNodeInvariantChecker invariants = new SingleNodeInvariantChecker();
+    private final SingleNodeInvariantChecker invariants =
+            new SingleNodeInvariantChecker(SingleNodeInvariantChecker.THROW);
     private final RaftInvariantView core;
     private final ConsensusMemoryLimitsCheck memory;
 

@@ -21,12 +21,14 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -140,6 +142,13 @@ public final class PeerMessenger implements StateDigestChannel {
     public String addressOf(long storeId) {
         Member member = configuration.member(storeId);
         return member != null ? member.address() : senderAddresses.get(storeId);
+    }
+
+    /** Names stores for an operator, by their addresses where those are known. */
+    public String describe(Collection<Long> stores) {
+        return stores.stream()
+                .map(store -> Objects.requireNonNullElse(addressOf(store), "store " + Long.toHexString(store)))
+                .collect(Collectors.joining(", "));
     }
 
     /**

@@ -27,7 +27,6 @@ import dev.huck.raft.core.platform.storage.SalvagedTailFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,22 +70,15 @@ public final class NodeStartup {
                                 + " of a member (--join); without it, it would create a new cluster",
                         null);
             }
-            long clusterId = joins || abandonedCluster ? 0 : randomNonZeroId(environment);
-            record = new NodeRecord(
+            long clusterId = joins || abandonedCluster ? 0 : environment.randomId();
+            record = NodeRecord.create(
                     clusterId,
                     options.id().orElse(address),
-                    randomNonZeroId(environment),
+                    environment.randomId(),
                     address,
-                    new HardState(clusterId == 0 ? 0 : 1, 0),
-                    DataDirectoryIncarnation.NONE,
-                    true, // A new node has no earlier incarnation that a peer would have to acknowledge.
-                    false,
-                    true,
-                    DataLossCause.NONE,
-                    NodeRecord.ALL,
+                    clusterId == 0 ? 0 : 1,
                     boot,
-                    options.durability(),
-                    Map.of());
+                    options.durability());
         }
         if (file.hasGroups() && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
             throw new HuckException.StartFailed(
@@ -105,7 +97,7 @@ public final class NodeStartup {
         // could overtake.
         if (record.heard() || record.seen().isEmpty()) {
             record = record.withIncarnation(
-                    new DataDirectoryIncarnation(record.incarnation().number() + 1, randomNonZeroId(environment)));
+                    new DataDirectoryIncarnation(record.incarnation().number() + 1, environment.randomId()));
         }
         // The record is marked unclean and synced before any entry is acknowledged. Until it has recovered, a node
         // keeps the boot id of the last run in which it had lost nothing.
@@ -194,11 +186,6 @@ public final class NodeStartup {
         for (String snapshot : disk.list("snapshots")) {
             disk.delete(snapshot);
         }
-    }
-
-    private static long randomNonZeroId(NodeEnvironment environment) {
-        long id = environment.random().nextLong();
-        return id == 0 ? 1 : id;
     }
 
     /**

@@ -1,8 +1,6 @@
 package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
@@ -12,34 +10,26 @@ import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Repairs a stopped node's directory by running the same recovery code as a normal start. */
-public final class OfflineRecovery implements AutoCloseable {
-    private final NodeFile file;
-    private final StartupLogRecovery log;
-
-    private OfflineRecovery(NodeFile file, StartupLogRecovery log) {
-        this.file = file;
-        this.log = log;
-    }
+public final class OfflineRecovery {
+    private OfflineRecovery() {}
 
     /**
      * Runs the recovery steps of a start: sets damaged files aside, and records whether entries may have been lost.
      *
      * @param environment gives access to the node's directory
-     * @return the recovery, which holds the log open until it is closed
+     * @return the repaired log, which the caller closes
      * @throws IOException if the recovery failed; the next start or attempt continues it
      */
-    public static OfflineRecovery begin(ProductionEnvironment environment, NodeFile file) throws IOException {
+    public static StartupLogRecovery open(ProductionEnvironment environment, NodeFile file) throws IOException {
         StartupLogRecovery log = StartupLogRecovery.open(environment, file, Durability.HIGH);
-        OfflineRecovery repair = new OfflineRecovery(file, log);
         boolean done = false;
         try {
-            repair.run(environment);
+            repair(environment, file, log);
             done = true;
-            return repair;
+            return log;
         } finally {
             if (!done) {
                 log.close();
@@ -47,7 +37,8 @@ public final class OfflineRecovery implements AutoCloseable {
         }
     }
 
-    private void run(ProductionEnvironment environment) throws IOException {
+    private static void repair(ProductionEnvironment environment, NodeFile file, StartupLogRecovery log)
+            throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(environment.disk(), Integer.MAX_VALUE);
         NodeRecord record = log.record();
         DataLossCause loss = NodeStartup.detectLoss(record, environment.bootId(), log);
@@ -71,42 +62,5 @@ public final class OfflineRecovery implements AutoCloseable {
             }
         }
         return snapshots.newest();
-    }
-
-    /**
-     * @return the repaired log
-     */
-    public LogStore store() {
-        return log.store();
-    }
-
-    /**
-     * Syncs the entries written to the log.
-     *
-     * @throws IOException if the sync failed; the failure is recorded, and the next start does not trust the log
-     */
-    public void sync() throws IOException {
-        log.sync();
-    }
-
-    /**
-     * @return the repairs that were made, as sentences for the operator
-     */
-    public List<String> describeRepairs() {
-        return log.events().stream().map(OfflineRecovery::describe).toList();
-    }
-
-    private static String describe(NodeEvent event) {
-        if (event instanceof NodeEvent.LogSetAside setAside) {
-            return "The damaged log is kept as " + setAside.name() + ".";
-        }
-        return event instanceof NodeEvent.LogDamaged damaged
-                ? damaged.lost() + " entries are lost here. When the node runs, it gets them back from the others."
-                : event.toString();
-    }
-
-    @Override
-    public void close() throws IOException {
-        log.close();
     }
 }

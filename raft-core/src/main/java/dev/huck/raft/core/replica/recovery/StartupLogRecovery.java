@@ -168,20 +168,7 @@ public final class StartupLogRecovery implements AutoCloseable {
             return false;
         }
         isTruncated = true;
-        SalvagedTailFile earlier = salvagedTail;
-        if (!DamagedLogTruncator.truncate(
-                environment.disk(),
-                store(),
-                newest == null ? LogPosition.START : newest.position(),
-                earlier,
-                damage.index(),
-                othersMayHaveEntries(record, newest))) {
-            throw noOtherCopyError(damage);
-        }
-        if (earlier != null) {
-            earlier.close();
-        }
-        salvagedTail = SalvagedTailFile.open(environment.disk());
+        moveToSalvagedTail(damage, newest == null ? LogPosition.START : newest.position(), newest);
         long lost = salvagedTail == null ? 0 : salvagedTail.salvagedTail().lostCount();
         events.add(new NodeEvent.LogDamaged(lost, String.valueOf(damage.getMessage())));
         LOG.error(
@@ -205,7 +192,10 @@ public final class StartupLogRecovery implements AutoCloseable {
         if (salvagedTail != null && isCompleteCopy(salvagedTail.salvagedTail(), log)) {
             log.truncateSuffix(base.index() + 1);
         } else if (salvagedTail != null || !log.last().equals(base)) {
-            moveToSalvagedTail(log, othersMayHaveEntries(record(), newest));
+            long first = base.index() + 1;
+            CorruptLogException ifUnreadable =
+                    new CorruptLogException("an entry at or after index " + first + " can't be read", first);
+            moveToSalvagedTail(ifUnreadable, LogPosition.START, newest);
         }
         SalvagedTailFile copy = salvagedTail;
         if (copy == null) {
@@ -230,13 +220,13 @@ public final class StartupLogRecovery implements AutoCloseable {
         return left.lostCount() == 0 && left.before().equals(log.base()) && left.contained(log.last());
     }
 
-    /** Moves all entries of the log into a salvaged tail. */
-    private void moveToSalvagedTail(LogStore log, boolean mayLack) throws IOException {
+    /** Moves the entries from the index of the damage on into a salvaged tail. */
+    private void moveToSalvagedTail(CorruptLogException damage, LogPosition snapshot, @Nullable SnapshotInfo newest)
+            throws IOException {
         SalvagedTailFile earlier = salvagedTail;
-        long first = log.base().index() + 1;
-        if (!DamagedLogTruncator.truncate(environment.disk(), log, LogPosition.START, earlier, first, mayLack)) {
-            throw noOtherCopyError(
-                    new CorruptLogException("an entry at or after index " + first + " can't be read", first));
+        boolean mayLack = othersMayHaveEntries(record(), newest);
+        if (!DamagedLogTruncator.truncate(environment.disk(), store(), snapshot, earlier, damage.index(), mayLack)) {
+            throw noOtherCopyError(damage);
         }
         if (earlier != null) {
             earlier.close();

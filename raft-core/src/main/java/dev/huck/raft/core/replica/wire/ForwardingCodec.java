@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes the part of a frame that holds a {@link ForwardingMessage} message, after the type byte. */
+/** The type bytes of {@link ForwardingMessage}s, and the decoding of the part of a frame that follows such a byte. */
 final class ForwardingCodec {
     static final byte OPEN = 20;
     static final byte OPENED = 21;
@@ -31,79 +31,9 @@ final class ForwardingCodec {
     private static final int ANSWER_HEADER = 8 + 8 + 4;
 
     /** Written in place of the consistency to mark a blocking write, whose rank follows its detail field. */
-    private static final byte RANKED = -2;
+    static final byte RANKED = -2;
 
     private ForwardingCodec() {}
-
-    static void write(PeerFrameWriter out, OpenLink m) {
-        writeHeader(out, OPEN, m);
-        out.i64(m.term());
-        out.i64(m.nonce());
-    }
-
-    static void write(PeerFrameWriter out, LinkOpened m) {
-        writeHeader(out, OPENED, m);
-        out.i64(m.nonce());
-        out.i64(m.link());
-    }
-
-    static void write(PeerFrameWriter out, CommandBatch m) {
-        writeHeader(out, COMMANDS, m);
-        out.i64(m.link());
-        out.i64(m.sequence());
-        out.i32(m.items().size());
-        for (ForwardedCommand item : m.items()) {
-            out.i64(item.connection());
-            out.i8(item.rank() == 0 ? item.consistency() : RANKED);
-            out.i64(item.detail());
-            if (item.rank() != 0) {
-                out.i64(item.rank());
-            }
-            out.command(item.command());
-        }
-    }
-
-    static void write(PeerFrameWriter out, ReplyBatch m) {
-        writeHeader(out, ANSWERS, m);
-        out.i64(m.link());
-        out.i32(m.answers().size());
-        for (ForwardedReply answer : m.answers()) {
-            out.i64(answer.sequence());
-            out.i64(answer.index());
-            out.bytes(answer.reply());
-        }
-    }
-
-    static void write(PeerFrameWriter out, LinkClosed m) {
-        writeHeader(out, CLOSED, m);
-        out.i64(m.link());
-        out.i64(m.taken());
-    }
-
-    static void write(PeerFrameWriter out, ClientDisconnected m) {
-        writeHeader(out, LEFT, m);
-        out.i64(m.link());
-        out.i64(m.connection());
-    }
-
-    static void write(PeerFrameWriter out, OutstandingCommands m) {
-        writeHeader(out, EXPECTED, m);
-        out.i64(m.link());
-        out.i64(m.next());
-        write(out, m.waiting());
-        write(out, m.others());
-    }
-
-    private static void write(PeerFrameWriter out, List<Long> sequences) {
-        out.i32(sequences.size());
-        sequences.forEach(out::i64);
-    }
-
-    private static void writeHeader(PeerFrameWriter out, byte type, ForwardingMessage message) {
-        out.i8(type);
-        out.i64(message.from());
-        out.i64(message.to());
-    }
 
     static boolean knows(byte type) {
         return (type >= OPEN && type <= CLOSED) || type == LEFT || type == EXPECTED;

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes envelopes as frames and decodes them. Layout: version of the protocol (2 bytes), cluster id (8), group id
@@ -81,7 +81,7 @@ public final class PeerCodec {
             throw new MalformedFrameException("cut off: " + frame.length + " bytes are no frame");
         }
         int end = frame.length - CHECKSUM;
-        if (ByteBuffer.wrap(frame).getInt(end) != checksum(frame, end)) {
+        if (!Checksums.hasValidTrailer(frame)) {
             throw new MalformedFrameException("bad checksum over " + end + " bytes");
         }
         PeerFrameReader in = new PeerFrameReader(frame, end);
@@ -113,11 +113,5 @@ public final class PeerCodec {
         out.i64(envelope.incarnation().run());
         out.i64(envelope.heard());
         envelope.message().handle(new PeerMessageEncoder(out));
-    }
-
-    private static int checksum(byte[] frame, int length) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(frame, 0, length);
-        return (int) checksum.getValue();
     }
 }

@@ -384,36 +384,78 @@ final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handl
 
     @Override
     public void on(ForwardingMessage.OpenLink m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.OPEN, m);
+        out.i64(m.term());
+        out.i64(m.nonce());
     }
 
     @Override
     public void on(ForwardingMessage.LinkOpened m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.OPENED, m);
+        out.i64(m.nonce());
+        out.i64(m.link());
     }
 
     @Override
     public void on(ForwardingMessage.CommandBatch m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.COMMANDS, m);
+        out.i64(m.link());
+        out.i64(m.sequence());
+        out.i32(m.items().size());
+        for (ForwardingMessage.ForwardedCommand item : m.items()) {
+            out.i64(item.connection());
+            out.i8(item.rank() == 0 ? item.consistency() : ForwardingCodec.RANKED);
+            out.i64(item.detail());
+            if (item.rank() != 0) {
+                out.i64(item.rank());
+            }
+            out.command(item.command());
+        }
     }
 
     @Override
     public void on(ForwardingMessage.ReplyBatch m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.ANSWERS, m);
+        out.i64(m.link());
+        out.i32(m.answers().size());
+        for (ForwardingMessage.ForwardedReply answer : m.answers()) {
+            out.i64(answer.sequence());
+            out.i64(answer.index());
+            out.bytes(answer.reply());
+        }
     }
 
     @Override
     public void on(ForwardingMessage.LinkClosed m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.CLOSED, m);
+        out.i64(m.link());
+        out.i64(m.taken());
     }
 
     @Override
     public void on(ForwardingMessage.ClientDisconnected m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.LEFT, m);
+        out.i64(m.link());
+        out.i64(m.connection());
     }
 
     @Override
     public void on(ForwardingMessage.OutstandingCommands m) {
-        ForwardingCodec.write(out, m);
+        writeHeader(ForwardingCodec.EXPECTED, m);
+        out.i64(m.link());
+        out.i64(m.next());
+        sequences(m.waiting());
+        sequences(m.others());
+    }
+
+    private void sequences(List<Long> sequences) {
+        out.i32(sequences.size());
+        sequences.forEach(out::i64);
+    }
+
+    private void writeHeader(byte type, ForwardingMessage message) {
+        out.i8(type);
+        out.i64(message.from());
+        out.i64(message.to());
     }
 }

@@ -1,7 +1,6 @@
 package dev.huck.raft.core.server.acl;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,75 +16,28 @@ public final class AclLog {
     private final Deque<AclLogEntry> newestFirst = new ArrayDeque<>();
     private long nextId;
 
-    /** One entry of {@code ACL LOG}: a denial, and how often it occurred. */
-    public static final class AclLogEntry {
-        private final long id;
-        private final AclDenial.Reason reason;
-        private final String context;
-        private final String object;
-        private final String user;
-        private final String client;
-        private final long created;
-        private long updated;
-        private long count = 1;
+    /**
+     * One entry of {@code ACL LOG}: a denial, and how often it occurred.
+     *
+     * @param context where the command was denied: {@code toplevel}, {@code multi} or {@code lua}
+     * @param object the denied command, key or channel; for a failed login, the command that attempted the login
+     * @param client the description of the client at the first denial
+     * @param created the time of the first denial, in milliseconds since the epoch
+     * @param updated the time of the latest denial, in milliseconds since the epoch
+     */
+    public record AclLogEntry(
+            long id,
+            AclDenial.Reason reason,
+            String context,
+            String object,
+            String user,
+            String client,
+            long created,
+            long updated,
+            long count) {
 
-        private AclLogEntry(
-                long id, AclDenial.Reason reason, String context, String object, String user, String client, long now) {
-            this.id = id;
-            this.reason = reason;
-            this.context = context;
-            this.object = object;
-            this.user = user;
-            this.client = client;
-            this.created = now;
-            this.updated = now;
-        }
-
-        private AclLogEntry(AclLogEntry other) {
-            this(other.id, other.reason, other.context, other.object, other.user, other.client, other.created);
-            this.updated = other.updated;
-            this.count = other.count;
-        }
-
-        public long id() {
-            return id;
-        }
-
-        public String reason() {
-            return reason.logName();
-        }
-
-        /** The context in which the command was denied: {@code toplevel}, {@code multi} or {@code lua}. */
-        public String context() {
-            return context;
-        }
-
-        /** The denied command, key or channel; for a failed login, the command that attempted the login. */
-        public String object() {
-            return object;
-        }
-
-        public String user() {
-            return user;
-        }
-
-        /** The description of the client at the first denial. */
-        public String client() {
-            return client;
-        }
-
-        public long count() {
-            return count;
-        }
-
-        /** The time of the first denial, in milliseconds since the epoch. */
-        public long created() {
-            return created;
-        }
-
-        /** The time of the latest denial, in milliseconds since the epoch. */
-        public long updated() {
-            return updated;
+        AclLogEntry repeatedAt(long now) {
+            return new AclLogEntry(id, reason, context, object, user, client, created, now, count + 1);
         }
     }
 
@@ -104,14 +56,13 @@ public final class AclLog {
                     && event.object.equals(what)
                     && event.user.equals(who)
                     && nowMillis - event.updated <= GROUPING_WINDOW_MILLIS) {
-                event.count++;
-                event.updated = nowMillis;
                 newestFirst.remove(event);
-                newestFirst.addFirst(event);
+                newestFirst.addFirst(event.repeatedAt(nowMillis));
                 return;
             }
         }
-        newestFirst.addFirst(new AclLogEntry(nextId++, reason, context, what, who, client.get(), nowMillis));
+        newestFirst.addFirst(
+                new AclLogEntry(nextId++, reason, context, what, who, client.get(), nowMillis, nowMillis, 1));
         if (newestFirst.size() > MAX_ENTRIES) {
             newestFirst.removeLast();
         }
@@ -123,13 +74,7 @@ public final class AclLog {
 
     /** Returns the newest entries, newest first. */
     public synchronized List<AclLogEntry> newest(long maxCount) {
-        List<AclLogEntry> newest = new ArrayList<>();
-        for (AclLogEntry event : newestFirst) {
-            if (newest.size() < maxCount) {
-                newest.add(new AclLogEntry(event));
-            }
-        }
-        return newest;
+        return newestFirst.stream().limit(Math.max(0, maxCount)).toList();
     }
 
     /** Removes all entries. */

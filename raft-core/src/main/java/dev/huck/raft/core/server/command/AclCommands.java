@@ -229,8 +229,7 @@ final class AclCommands {
 
     private void categories(GroupChannel client, Command command, Reply reply) {
         if (command.count() == 1) {
-            reply.array(AclCategories.ALL.size());
-            AclCategories.ALL.forEach(reply::text);
+            reply.value(AclCategories.ALL);
             return;
         }
         String wanted = command.string(1).toLowerCase(Locale.ROOT);
@@ -243,8 +242,7 @@ final class AclCommands {
                         all.subcommands(spec).isEmpty() && spec.allCategories().contains("@" + wanted))
                 .map(CommandSpec::name)
                 .toList();
-        reply.array(names.size());
-        names.forEach(reply::text);
+        reply.value(names);
     }
 
     private void dryRun(GroupChannel client, Command command, Reply reply) {

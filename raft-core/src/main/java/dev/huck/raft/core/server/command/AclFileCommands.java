@@ -7,6 +7,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.storage.FileReads;
 import dev.huck.raft.core.server.acl.AclFileFormat;
 import dev.huck.raft.core.server.acl.AclRuleException;
 import dev.huck.raft.core.server.acl.AclUser;
@@ -71,22 +72,13 @@ final class AclFileCommands {
                     AclUserTable all =
                             new AclUserTable(client.context().authenticator().users());
                     return runAsync(() -> {
-                        write(Latin1Strings.bytes(AclFileFormat.write(all)));
+                        environment
+                                .disk()
+                                .replace(FILE_NAME, TEMP_FILE_NAME, Latin1Strings.bytes(AclFileFormat.write(all)));
                         return (Consumer<Reply>) Reply::ok;
                     });
                 },
                 command);
-    }
-
-    private void write(byte[] bytes) throws IOException {
-        Disk disk = environment.disk();
-        try (Disk.File file = disk.open(TEMP_FILE_NAME)) {
-            file.truncate(0);
-            file.write(0, bytes, 0, bytes.length);
-            file.force();
-        }
-        disk.rename(TEMP_FILE_NAME, FILE_NAME);
-        disk.forceFolder("");
     }
 
     void load(GroupChannel client, Command command, KnownCommandNames known) {
@@ -110,13 +102,8 @@ final class AclFileCommands {
                 throw new IOException(FILE_NAME + " is longer than " + (MAX_FILE_BYTES >> 20) + " MiB");
             }
             byte[] bytes = new byte[(int) file.length()];
-            int at = 0;
-            while (at < bytes.length) {
-                int read = file.read(at, bytes, at, bytes.length - at);
-                if (read <= 0) {
-                    throw new IOException(FILE_NAME + " became shorter while it was read");
-                }
-                at += read;
+            if (!FileReads.readFully(file, 0, bytes, 0, bytes.length)) {
+                throw new IOException(FILE_NAME + " became shorter while it was read");
             }
             return bytes;
         }

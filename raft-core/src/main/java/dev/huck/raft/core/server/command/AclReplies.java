@@ -4,7 +4,9 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.server.acl.AclLog;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.Latin1Strings;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,7 @@ final class AclReplies {
         reply.set(user.flags().size());
         user.flags().forEach(reply::text);
         reply.text("passwords");
-        reply.array(user.passwords().size());
-        user.passwords().forEach(reply::text);
+        reply.value(user.passwords());
         permissions(permissions.get(0), reply);
         reply.text("selectors");
         reply.array(permissions.size() - 1);
@@ -55,27 +56,18 @@ final class AclReplies {
     static void log(List<AclLog.AclLogEntry> events, long now, Reply reply) {
         reply.array(events.size());
         for (AclLog.AclLogEntry event : events) {
-            reply.map(10);
-            reply.text("count");
-            reply.integer(event.count());
-            reply.text("reason");
-            reply.text(event.reason());
-            reply.text("context");
-            reply.text(event.context());
-            reply.text("object");
-            reply.bulk(Latin1Strings.bytes(event.object()));
-            reply.text("username");
-            reply.bulk(Latin1Strings.bytes(event.user()));
-            reply.text("age-seconds");
-            reply.decimal((now - event.updated()) / 1000.0);
-            reply.text("client-info");
-            reply.text(event.client());
-            reply.text("entry-id");
-            reply.integer(event.id());
-            reply.text("timestamp-created");
-            reply.integer(event.created());
-            reply.text("timestamp-last-updated");
-            reply.integer(event.updated());
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("count", event.count());
+            fields.put("reason", event.reason().logName());
+            fields.put("context", event.context());
+            fields.put("object", Latin1Strings.bytes(event.object()));
+            fields.put("username", Latin1Strings.bytes(event.user()));
+            fields.put("age-seconds", (now - event.updated()) / 1000.0);
+            fields.put("client-info", event.client());
+            fields.put("entry-id", event.id());
+            fields.put("timestamp-created", event.created());
+            fields.put("timestamp-last-updated", event.updated());
+            reply.value(fields);
         }
     }
 }

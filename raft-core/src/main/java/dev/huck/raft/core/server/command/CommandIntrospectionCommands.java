@@ -97,10 +97,7 @@ final class CommandIntrospectionCommands {
 
     private static void list(Command command, CommandCatalog all, Reply reply) {
         Predicate<CommandSpec> filter = filter(command);
-        List<String> names =
-                all.all().stream().filter(filter).map(CommandSpec::name).toList();
-        reply.array(names.size());
-        names.forEach(reply::text);
+        reply.value(all.all().stream().filter(filter).map(CommandSpec::name).toList());
     }
 
     private static Predicate<CommandSpec> filter(Command command) {

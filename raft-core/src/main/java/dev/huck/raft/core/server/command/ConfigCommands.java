@@ -142,8 +142,7 @@ final class ConfigCommands {
         }
         all.keySet().removeIf(name -> patterns.stream()
                 .noneMatch(pattern -> pattern.matches(name.getBytes(StandardCharsets.US_ASCII))));
-        reply.map(all.size());
-        all.forEach((name, value) -> RedisClusterCommands.field(name, value, reply));
+        reply.value(all);
     }
 
     private void set(GroupChannel client, Command command) {

@@ -93,14 +93,8 @@ final class DiagnosticCommands {
         List<SlowLog.SlowLogEntry> entries = slowLog.newest(count);
         reply.array(entries.size());
         for (SlowLog.SlowLogEntry entry : entries) {
-            reply.array(6);
-            reply.integer(entry.number());
-            reply.integer(entry.seconds());
-            reply.integer(entry.micros());
-            reply.array(entry.words().size());
-            entry.words().forEach(reply::bulk);
-            reply.text(entry.remote());
-            reply.text(""); // The client's name is left empty, because only the connection's own thread knows it.
+            // The client's name is left empty, because only the connection's own thread knows it.
+            reply.value(List.of(entry.number(), entry.seconds(), entry.micros(), entry.words(), entry.remote(), ""));
         }
     }
 
@@ -148,12 +142,7 @@ final class DiagnosticCommands {
             reply.map(2);
             number("calls", tally.measuredCalls(), reply);
             reply.text("histogram_usec");
-            Map<Long, Long> histogram = tally.cumulativeHistogram();
-            reply.map(histogram.size());
-            histogram.forEach((micros, calls) -> {
-                reply.integer(micros);
-                reply.integer(calls);
-            });
+            reply.value(tally.cumulativeHistogram());
         });
     }
 

@@ -47,13 +47,15 @@ final class FinnClusterCommands {
                 okWhenDone(command -> cluster.shrinkLog()));
         table.add(
                 fastSpec("raftleader").help("Returns the leader's address."),
-                BuiltInCommandHandler.answer((command, reply) -> leader(reply)));
+                BuiltInCommandHandler.answer(
+                        (command, reply) -> reply.value(cluster.status().leader())));
         table.add(
                 fastSpec("raftstate").help("Returns this node's role."),
-                BuiltInCommandHandler.answer((command, reply) -> reply.text(state())));
+                BuiltInCommandHandler.answer((command, reply) ->
+                        reply.text(ClusterAdmin.roleName(cluster.status().role()))));
         table.add(
                 fastSpec("raftstats").help("Returns statistics about the log."),
-                BuiltInCommandHandler.answer((command, reply) -> stats(reply)));
+                BuiltInCommandHandler.answer((command, reply) -> reply.value(cluster.stats())));
         table.add(
                 CommandSpec.of("raftpeers", Arity.arity(0))
                         .help("Asks the members of the cluster for their roles; waits at most a second."),
@@ -99,18 +101,6 @@ final class FinnClusterCommands {
         }
         MembershipChange added = (learner ? change.addLearner(address) : change.addVoter(address)).build();
         client.answerLater(() -> client.context().changeMembers(added).thenApply(done -> Reply::ok), command);
-    }
-
-    private void leader(Reply reply) {
-        cluster.status().leader().ifPresentOrElse(reply::text, reply::nil);
-    }
-
-    private String state() {
-        return ClusterAdmin.roleName(cluster.status().role());
-    }
-
-    private void stats(Reply reply) {
-        pairs(reply, List.copyOf(cluster.stats().entrySet()));
     }
 
     private static void pairs(Reply reply, List<Map.Entry<String, String>> pairs) {

@@ -12,7 +12,9 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.server.connection.GroupChannel;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * {@code RAFT} and its subcommands: shows and changes the membership, sets how a connection reads, and manages client
@@ -66,37 +68,27 @@ final class RaftSubcommands {
     private void configuration(Reply reply) {
         NodeStatus status = cluster.status();
         ConfigurationInfo configuration = status.configuration();
-        reply.map(6);
-        reply.text("index");
-        reply.integer(configuration.index());
-        reply.text("committed");
-        reply.text(configuration.committed() ? "yes" : "no");
-        reply.text("state");
-        reply.text(configuration.joint() ? "joint" : configuration.planned() ? "planned" : "settled");
-        reply.text("protocol");
-        reply.integer(configuration.protocol());
-        reply.text("machine");
-        reply.integer(configuration.machine());
-        reply.text("members");
-        reply.array(status.members().size());
-        status.members().forEach(member -> member(member, reply));
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("index", configuration.index());
+        fields.put("committed", configuration.committed() ? "yes" : "no");
+        fields.put("state", configuration.joint() ? "joint" : configuration.planned() ? "planned" : "settled");
+        fields.put("protocol", configuration.protocol());
+        fields.put("machine", configuration.machine());
+        fields.put(
+                "members",
+                status.members().stream().map(RaftSubcommands::member).toList());
+        reply.value(fields);
     }
 
-    private static void member(MemberInfo member, Reply reply) {
-        reply.map(7);
-        reply.text("id");
-        reply.text(member.id());
-        reply.text("address");
-        reply.text(member.address());
-        reply.text("voting");
-        reply.text(member.voting().name().toLowerCase(Locale.ROOT));
-        reply.text("store");
-        reply.text(Long.toHexString(member.storeId()));
-        reply.text("protocol");
-        reply.text(member.protocol().toString());
-        reply.text("machine");
-        reply.text(member.machine().toString());
-        reply.text("applied");
-        member.appliedIndex().ifPresentOrElse(reply::integer, reply::nil);
+    private static Map<String, Object> member(MemberInfo member) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", member.id());
+        fields.put("address", member.address());
+        fields.put("voting", member.voting().name().toLowerCase(Locale.ROOT));
+        fields.put("store", Long.toHexString(member.storeId()));
+        fields.put("protocol", member.protocol().toString());
+        fields.put("machine", member.machine().toString());
+        fields.put("applied", member.appliedIndex().stream().boxed().findAny());
+        return fields;
     }
 }

@@ -12,8 +12,8 @@ import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.GroupChannel;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -59,45 +59,42 @@ final class RedisClusterCommands {
                 "info",
                 "Returns whether a node leads, and how many there are.",
                 false,
-                this::info,
+                RedisClusterCommands::info,
                 ShardTopology::info);
-        add(
-                table,
-                "links",
-                "Returns nothing: RAFT CONFIG and INFO raft show the members.",
-                view -> reply -> reply.array(0));
-        add(
-                table,
-                "myid",
-                "Returns this node's id.",
-                view -> reply -> reply.text(view.self().id()));
+        table.add(
+                spec("links", "Returns nothing: RAFT CONFIG and INFO raft show the members."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
+        table.add(
+                spec("myid", "Returns this node's id."),
+                BuiltInCommandHandler.answer(
+                        (command, reply) -> reply.text(topology.view().self().id())));
         addTopology(
                 table,
                 "myshardid",
                 "Returns the cluster's id; with shards, this node's id, because each node appears as a master.",
                 false,
-                view -> reply -> reply.text(String.format(Locale.ROOT, "%016x%024x", view.status.clusterId(), 0)),
+                (view, reply) -> reply.text(RedisTopology.id(view.status.clusterId())),
                 ShardTopology::myShardId);
         addTopology(
                 table,
                 "nodes",
                 "Returns the members, one a line.",
                 true,
-                view -> reply -> reply.verbatim(nodes(view)),
+                (view, reply) -> reply.verbatim(nodes(view)),
                 ShardTopology::nodes);
         addTopology(
                 table,
                 "shards",
                 "Returns the members and their roles.",
                 true,
-                view -> reply -> shards(view, reply),
+                RedisClusterCommands::shards,
                 ShardTopology::shards);
         addTopology(
                 table,
                 "slots",
                 "Returns which node leads which slots.",
                 false,
-                view -> reply -> slots(view, reply),
+                RedisClusterCommands::slots,
                 ShardTopology::slots);
         table.add(
                 CommandSpec.of("cluster|keyslot", Arity.arity(2), "loading", "stale")
@@ -108,13 +105,10 @@ final class RedisClusterCommands {
                         .help("Returns how many keys a slot has. Looks at all keys.", "slot"),
                 this::countKeysInSlot);
         table.group("cluster", "@connection");
-        table.add(
-                ignored("readonly", "loading", "stale", "fast"),
-                BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
-        table.add(
-                ignored("readwrite", "loading", "stale", "fast"),
-                BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
-        table.add(ignored("asking", "fast"), BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
+        BuiltInCommandHandler ok = BuiltInCommandHandler.answer((command, reply) -> reply.ok());
+        table.add(ignored("readonly", "loading", "stale", "fast"), ok);
+        table.add(ignored("readwrite", "loading", "stale", "fast"), ok);
+        table.add(ignored("asking", "fast"), ok);
         table.group("server", "@admin", "@dangerous");
         table.add(
                 CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
@@ -132,27 +126,13 @@ final class RedisClusterCommands {
                 .help("Accepted without effect: RAFT READ sets how a connection reads.");
     }
 
-    /** Creates a reply from one consistent view of the cluster's topology. */
-    private interface TopologyReplyWriter {
-        Consumer<Reply> of(TopologyView view);
-    }
-
-    private void add(
-            CommandRegistry.Builder<BuiltInCommandHandler> table,
-            String name,
-            String help,
-            TopologyReplyWriter answer) {
-        table.add(spec(name, help), BuiltInCommandHandler.answer((command, reply) -> answer.of(topology.view())
-                .accept(reply)));
-    }
-
     /** @param showsHealth whether the members are polled first */
     private void addTopology(
             CommandRegistry.Builder<BuiltInCommandHandler> table,
             String name,
             String help,
             boolean showsHealth,
-            TopologyReplyWriter withoutShards,
+            BiConsumer<TopologyView, Reply> withoutShards,
             BiConsumer<ShardTopology, Reply> withShards) {
         table.add(spec(name, help), (client, command) -> {
             Consumer<Reply> respond = reply -> {
@@ -162,7 +142,7 @@ final class RedisClusterCommands {
                                     topology.view(), client.runner().directory().get()),
                             reply);
                 } else {
-                    withoutShards.of(topology.view()).accept(reply);
+                    withoutShards.accept(topology.view(), reply);
                 }
             };
             if (showsHealth) {
@@ -178,10 +158,10 @@ final class RedisClusterCommands {
                 .help(help);
     }
 
-    private Consumer<Reply> info(TopologyView view) {
+    private static void info(TopologyView view, Reply reply) {
         String state = view.hasLeader() ? "ok" : "fail";
         int slots = view.master == null ? 0 : HashSlot.COUNT;
-        String text = "cluster_state:" + state
+        reply.verbatim("cluster_state:" + state
                 + "\r\ncluster_slots_assigned:" + slots
                 + "\r\ncluster_slots_ok:" + (view.hasLeader() ? slots : 0)
                 + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:" + (view.hasLeader() ? 0 : slots)
@@ -189,8 +169,7 @@ final class RedisClusterCommands {
                 + "\r\ncluster_size:" + (view.master == null ? 0 : 1)
                 + "\r\ncluster_current_epoch:" + view.status.term()
                 + "\r\ncluster_my_epoch:" + view.status.term()
-                + "\r\n";
-        return reply -> reply.verbatim(text);
+                + "\r\n");
     }
 
     private static String nodes(TopologyView view) {
@@ -216,51 +195,21 @@ final class RedisClusterCommands {
             reply.array(0);
             return;
         }
-        List<TopologyNode> replicas = view.replicas();
-        reply.array(1);
-        reply.array(3 + replicas.size());
-        reply.integer(0);
-        reply.integer(HashSlot.COUNT - 1);
-        address(master, reply);
-        replicas.forEach(replica -> address(replica, reply));
-    }
-
-    private static void address(TopologyNode node, Reply reply) {
-        reply.array(4);
-        reply.text(node.host());
-        reply.integer(node.port());
-        reply.text(node.id());
-        reply.map(0);
+        List<Object> range = new ArrayList<>(List.of(0, HashSlot.COUNT - 1, master.address(master.port())));
+        view.replicas().forEach(replica -> range.add(replica.address(replica.port())));
+        reply.value(List.of(range));
     }
 
     private static void shards(TopologyView view, Reply reply) {
         reply.array(1);
         reply.map(2);
         reply.text("slots");
-        reply.array(view.master == null ? 0 : 2);
-        if (view.master != null) {
-            reply.integer(0);
-            reply.integer(HashSlot.COUNT - 1);
-        }
+        reply.value(view.master == null ? List.of() : List.of(0, HashSlot.COUNT - 1));
         reply.text("nodes");
         reply.array(view.nodes.size());
         for (TopologyNode node : view.nodes) {
-            reply.map(7);
-            field("id", node.id(), reply);
-            reply.text("port");
-            reply.integer(node.port());
-            field("ip", node.host(), reply);
-            field("endpoint", node.host(), reply);
-            field("role", node.equals(view.master) ? "master" : "replica", reply);
-            reply.text("replication-offset");
-            reply.integer(node.applied());
-            field("health", node.isSilent() ? "fail" : "online", reply);
+            reply.value(node.details(node.port(), node.equals(view.master) ? "master" : "replica", node.isSilent()));
         }
-    }
-
-    static void field(String name, String value, Reply reply) {
-        reply.text(name);
-        reply.text(value);
     }
 
     private static void role(TopologyView view, boolean isAlwaysMaster, Reply reply) {
@@ -271,10 +220,8 @@ final class RedisClusterCommands {
             reply.integer(view.status.appliedIndex());
             reply.array(replicas.size());
             for (TopologyNode replica : replicas) {
-                reply.array(3);
-                reply.text(replica.host());
-                reply.text(Integer.toString(replica.port()));
-                reply.text(Long.toString(replica.applied()));
+                reply.value(
+                        List.of(replica.host(), Integer.toString(replica.port()), Long.toString(replica.applied())));
             }
             return;
         }

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +31,25 @@ final class RedisTopology {
      * @param applied the member's applied index, as far as this node knows
      * @param isSilent whether the member is unresponsive, as far as this node knows
      */
-    record TopologyNode(String id, String host, int port, long applied, boolean isSelf, boolean isSilent) {}
+    record TopologyNode(String id, String host, int port, long applied, boolean isSelf, boolean isSilent) {
+        /** Describes the node as {@code CLUSTER SLOTS} does. */
+        List<Object> address(int clientPort) {
+            return List.of(host, clientPort, id, Map.of());
+        }
+
+        /** Describes the node as {@code CLUSTER SHARDS} does. */
+        Map<String, Object> details(int clientPort, String role, boolean hasFailed) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("id", id);
+            fields.put("port", clientPort);
+            fields.put("ip", host);
+            fields.put("endpoint", host);
+            fields.put("role", role);
+            fields.put("replication-offset", applied);
+            fields.put("health", hasFailed ? "fail" : "online");
+            return fields;
+        }
+    }
 
     private final Options options;
     private final ClusterAdmin cluster;
@@ -128,7 +147,7 @@ final class RedisTopology {
                 : unresponsive.refresh();
     }
 
-    private static String id(long store) {
+    static String id(long store) {
         return String.format(Locale.ROOT, "%016x%024x", store, 0);
     }
 

@@ -37,9 +37,7 @@ final class SentinelCommands {
             if (master == null) {
                 reply.nilArray();
             } else {
-                reply.array(2);
-                reply.text(master.host());
-                reply.text(Integer.toString(master.port()));
+                reply.value(List.of(master.host(), Integer.toString(master.port())));
             }
         });
         add(table, "master", "Returns details of the leader.", this::master);
@@ -94,8 +92,8 @@ final class SentinelCommands {
     }
 
     private static void write(Map<String, Object> fields, Reply reply) {
-        reply.map(fields.size());
-        fields.forEach((name, value) -> RedisClusterCommands.field(name, value.toString(), reply));
+        fields.replaceAll((name, value) -> value.toString());
+        reply.value(fields);
     }
 
     /**

@@ -102,7 +102,7 @@ final class ServerLifecycleCommands {
         shown.put("now", human ? time(now) : Long.toString(now));
         shown.put("uptime", human ? Duration.ofNanos(uptime).toString() : Long.toString(uptime));
         shown.put("boottime", human ? time(boot) : Long.toString(boot));
-        UhahaClusterCommands.write(shown, reply);
+        reply.value(shown);
     }
 
     private static String time(long nanos) {

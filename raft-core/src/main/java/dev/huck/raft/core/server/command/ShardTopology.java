@@ -10,12 +10,9 @@ import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Describes a cluster with shards to Redis Cluster clients. Each node appears once, as the master of the shards that it led
@@ -123,39 +120,24 @@ final class ShardTopology {
 
     void slots(Reply reply) {
         requireAllSlots();
-        SortedMap<Integer, Consumer<Reply>> ranges = new TreeMap<>();
+        SortedMap<Integer, List<Object>> ranges = new TreeMap<>();
         for (Master master : masters) {
             for (int[] range : master.ranges()) {
-                ranges.put(range[0], out -> {
-                    out.array(3);
-                    out.integer(range[0]);
-                    out.integer(range[1]);
-                    out.value(List.of(
-                            master.node().host(), master.port(), master.node().id(), Map.of()));
-                });
+                ranges.put(range[0], List.of(range[0], range[1], master.node().address(master.port())));
             }
         }
-        reply.array(ranges.size());
-        ranges.values().forEach(range -> range.accept(reply));
+        reply.value(ranges.values());
     }
 
     void shards(Reply reply) {
         requireAllSlots();
         reply.array(masters.size());
         for (Master master : masters) {
-            Map<String, Object> node = new LinkedHashMap<>();
-            node.put("id", master.node().id());
-            node.put("port", master.port());
-            node.put("ip", master.node().host());
-            node.put("endpoint", master.node().host());
-            node.put("role", "master");
-            node.put("replication-offset", master.node().applied());
-            node.put("health", hasFailed(master) ? "fail" : "online");
             reply.map(2);
             reply.text("slots");
             reply.value(master.ranges().stream().flatMapToInt(Arrays::stream).toArray());
             reply.text("nodes");
-            reply.value(List.of(node));
+            reply.value(List.of(master.node().details(master.port(), "master", hasFailed(master))));
         }
     }
 }

@@ -173,7 +173,7 @@ final class SnapshotCommands {
         shown.put("id", id(info));
         shown.put("size", Long.toString(info.length()));
         shown.put("timestamp", Long.toString(info.stamp()));
-        UhahaClusterCommands.write(shown, reply);
+        reply.value(shown);
     }
 
     private List<SnapshotInfo> withData() {

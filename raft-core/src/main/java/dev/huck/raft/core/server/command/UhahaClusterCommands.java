@@ -108,7 +108,7 @@ final class UhahaClusterCommands {
                     "leader",
                     Boolean.toString(member.address().equals(status.leader().orElse(""))));
             shown.put("voter", Boolean.toString(member.voter()));
-            write(shown, reply);
+            reply.value(shown);
         }
     }
 
@@ -125,7 +125,7 @@ final class UhahaClusterCommands {
         double loaded = 100 - 100.0 * behind / Math.max(1, status.lastIndex());
         all.put("logs_loaded_percent", String.format(Locale.ROOT, "%.1f", loaded));
         all.keySet().removeIf(name -> !isWanted(name, command));
-        write(all, reply);
+        reply.value(all);
     }
 
     private static boolean isWanted(String name, Command command) {
@@ -135,13 +135,5 @@ final class UhahaClusterCommands {
             wanted |= new Glob(command.bytes(i), true).matches(text);
         }
         return wanted;
-    }
-
-    static void write(Map<String, String> pairs, Reply reply) {
-        reply.map(pairs.size());
-        pairs.forEach((name, value) -> {
-            reply.text(name);
-            reply.text(value);
-        });
     }
 }

@@ -13,6 +13,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -135,11 +136,7 @@ final class WaitAofCommand {
         private void finish() {
             int local = local();
             int replicas = synced.size() - local;
-            answer.complete(reply -> {
-                reply.array(2);
-                reply.integer(local);
-                reply.integer(replicas);
-            });
+            answer.complete(reply -> reply.value(List.of(local, replicas)));
         }
     }
 }

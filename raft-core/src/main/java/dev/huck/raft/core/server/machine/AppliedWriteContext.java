@@ -65,11 +65,6 @@ public final class AppliedWriteContext implements WriteContext {
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record PublishedMessage(byte[] channel, byte[] content, boolean isSharded) {}
 
-    /** Creates a context for a state machine without subscribers or users. */
-    public AppliedWriteContext() {
-        this(message -> 0, SubscriberCountTable::new, null);
-    }
-
     /**
      * Creates a context for a running node.
      *

@@ -4,13 +4,13 @@ import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationCodec;
+import dev.huck.raft.core.model.entry.Checksums;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * What the engine keeps beside the state machine, at one entry.
@@ -45,15 +45,12 @@ record EngineState(
         out.write(members);
         clients.capture().writeTo(out);
         out.writeInt(0);
-        byte[] encoded = bytes.toByteArray();
-        ByteBuffer.wrap(encoded).putInt(encoded.length - Integer.BYTES, checksum(encoded));
-        return CommitPoint.of(position.index(), encoded);
+        return CommitPoint.of(position.index(), Checksums.putTrailer(bytes.toByteArray()));
     }
 
     static EngineState decode(CommitPoint point) throws IOException {
         byte[] encoded = point.nodeState();
-        if (encoded.length <= Integer.BYTES
-                || ByteBuffer.wrap(encoded).getInt(encoded.length - Integer.BYTES) != checksum(encoded)) {
+        if (!Checksums.hasValidTrailer(encoded)) {
             throw new IOException("its commit point is damaged");
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded));
@@ -68,11 +65,5 @@ record EngineState(
         long digest = in.readLong();
         Configuration configuration = ConfigurationCodec.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())));
         return new EngineState(position, configuration, stamp, digest, ReplicatedClientState.read(in));
-    }
-
-    private static int checksum(byte[] encoded) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(encoded, 0, encoded.length - Integer.BYTES);
-        return (int) checksum.getValue();
     }
 }

@@ -160,7 +160,7 @@ class SingleNodeInvariantCheckerTest {
 
     @Test
     void violationThrowsAssertionErrorByDefault() {
-        SingleNodeInvariantChecker strict = new SingleNodeInvariantChecker();
+        SingleNodeInvariantChecker strict = new SingleNodeInvariantChecker(SingleNodeInvariantChecker.THROW);
         strict.checkAfterSteps(core(Role.FOLLOWER, 3, 0));
         assertThrows(AssertionError.class, () -> strict.checkAfterSteps(core(Role.FOLLOWER, 2, 0)));
     }

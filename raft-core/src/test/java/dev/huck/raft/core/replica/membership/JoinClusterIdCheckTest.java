@@ -62,7 +62,8 @@ class JoinClusterIdCheckTest {
     }
 
     private void answer(JoinClusterIdCheck check, long call, long store, long cluster) {
-        check.onStatusAnswer(new MemberStatusMessage.StatusReply(call, store, Role.LEADER), "other:1", cluster);
+        check.onStatusAnswer(
+                new MemberStatusMessage.StatusReply(call, store, Role.LEADER, Map.of()), "other:1", cluster);
         asked.clear();
         pass(3);
     }

@@ -65,8 +65,8 @@ class MemberStatusPollerTest {
     void reportIsAcceptedOnlyFromTheRequestedMember() {
         CompletableFuture<Optional<MemberReport>> report = ask("host:2");
         assertEquals(List.of("host:2"), asked);
-        poller.onAnswer(new StatusReply(1, 3, Role.LEADER), "host:2", true);
-        poller.onAnswer(new StatusReply(1, 2, Role.LEADER), "host:2", false);
+        poller.onAnswer(new StatusReply(1, 3, Role.LEADER, Map.of()), "host:2", true);
+        poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of()), "host:2", false);
         assertFalse(report.isDone(), "another store's answer, or another cluster's, was taken");
         poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of("term", 7L)), "host:2", true);
         assertEquals(Optional.of(new MemberReport(Role.LEADER, Map.of("term", 7L))), report.join());

@@ -55,7 +55,7 @@ final class GroupCommitTest {
     }
 
     private void propose(int commands) {
-        raft.step(now, new RaftEvent.Propose(1, List.of(Command.of("x")), 0, 0));
+        raft.step(now, new RaftEvent.Propose(1, List.of(Command.of("x")), 0, 0, null));
         group.onProposed(commands, now);
     }
 

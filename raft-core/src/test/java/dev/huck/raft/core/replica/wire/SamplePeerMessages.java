@@ -120,7 +120,7 @@ final class SamplePeerMessages {
                 new ConfirmJoin(-77, POSITION),
                 new JoinReply(-77, true, "welcome"),
                 new MemberStatusMessage.StatusRequest(5),
-                new MemberStatusMessage.StatusReply(5, -77, Role.CANDIDATE),
+                new MemberStatusMessage.StatusReply(5, -77, Role.CANDIDATE, Map.of()),
                 new MemberStatusMessage.StatusRequest(5, true),
                 new MemberStatusMessage.StatusReply(5, -77, Role.LEADER, Map.of("term", 7L, "größe", -1L)),
                 new OutdatedIncarnation(-77, 2, 3, 4),

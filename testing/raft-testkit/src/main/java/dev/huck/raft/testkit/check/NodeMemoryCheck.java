@@ -91,9 +91,9 @@ public final class NodeMemoryCheck {
 
     /** Compares a node's counters with its actual memory use. */
     public void compare(NodeMemoryView node) {
-        if (node.sessionBytes() != node.recomputeSessionBytes()) {
+        if (node.sessionBytes() != node.recomputedSessionBytes().getAsLong()) {
             violated("a node counts " + node.sessionBytes() + " bytes of sessions, and there are "
-                    + node.recomputeSessionBytes());
+                    + node.recomputedSessionBytes().getAsLong());
         }
     }
 

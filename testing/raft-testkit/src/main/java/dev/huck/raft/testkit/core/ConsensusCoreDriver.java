@@ -140,7 +140,7 @@ public final class ConsensusCoreDriver {
      * @param name the command's name
      */
     public void propose(long batch, String name) {
-        step(new RaftEvent.Propose(batch, List.of(Command.of(name)), 0, 0));
+        step(new RaftEvent.Propose(batch, List.of(Command.of(name)), 0, 0, null));
     }
 
     /**
@@ -149,7 +149,7 @@ public final class ConsensusCoreDriver {
      * @param batch the number by which the core's answer refers to this read
      */
     public void read(long batch) {
-        step(new RaftEvent.Read(batch));
+        step(new RaftEvent.Read(batch, false));
     }
 
     /**
@@ -163,7 +163,7 @@ public final class ConsensusCoreDriver {
 
     /** Requests a leadership transfer. */
     public void transfer() {
-        step(new RaftEvent.TransferLeadership());
+        step(new RaftEvent.TransferLeadership(0));
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.testkit.core.ConsensusCoreDriver;
 import dev.huck.raft.testkit.core.DurableState;
@@ -28,7 +29,7 @@ final class NodeStateGraph {
     /** A clock jump that is longer than an election timeout, so that every timer started earlier expires. */
     private static final long JUMP = TIMEOUT + 1;
     /** The heartbeat interval is 0, so that a heartbeat may be due at any time. */
-    static final Settings SETTINGS = new Settings(Durability.HIGH, 0, TIMEOUT, TIMEOUT, 0);
+    static final Settings SETTINGS = new Settings(Durability.HIGH, 0, TIMEOUT, TIMEOUT, 0, SessionLimits.DEFAULT);
 
     /** One entry per message, so that an entry may arrive without the next entry. */
     private static final ConsensusLimits LIMITS =

@@ -7,6 +7,7 @@ import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
 import dev.huck.raft.core.consensus.invariant.ConsensusMemoryLimitsCheck;
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
+import dev.huck.raft.core.consensus.invariant.NodeMemoryView.InboundBytes;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.SessionLimits;
@@ -44,29 +45,14 @@ class MemoryLimitChecksTest {
         }
     }
 
-    private record FakeNodeView(
-            long commandBytes,
-            long forwardedBytes,
-            int messagesHeldBack,
-            int sessions,
-            long sessionBytes,
-            long recomputeSessionBytes,
-            long earlyBytes,
-            InboundBytes inboundBytes)
-            implements NodeMemoryView {
-        @Override
-        public int blockedCommands() {
-            return 0;
-        }
+    private static NodeMemoryView node(
+            long commands, long forwarded, int heldBack, int sessions, long bytes, long recomputed, long early) {
+        return new NodeMemoryView(
+                commands, forwarded, heldBack, early, new InboundBytes(0, 0, 0), 0, sessions, bytes, () -> recomputed);
+    }
 
-        FakeNodeView(
-                long commands, long forwarded, int heldBack, int sessions, long bytes, long recomputed, long early) {
-            this(commands, forwarded, heldBack, sessions, bytes, recomputed, early, new InboundBytes(0, 0, 0));
-        }
-
-        static FakeNodeView reachedBy(long repeated, long forwarded, long control) {
-            return new FakeNodeView(0, 0, 0, 0, 0, 0, 0, new InboundBytes(repeated, forwarded, control));
-        }
+    private static NodeMemoryView reachedBy(long repeated, long forwarded, long control) {
+        return new NodeMemoryView(0, 0, 0, 0, new InboundBytes(repeated, forwarded, control), 0, 0, 0, () -> 0);
     }
 
     private record FakeConnectionView(long heldBytes, long recomputeHeldBytes) implements ConnectionMemoryView {}
@@ -81,12 +67,12 @@ class MemoryLimitChecksTest {
         expectOne();
     }
 
-    private void passes(FakeNodeView node) {
+    private void passes(NodeMemoryView node) {
         clients.observe(node);
         assertEquals(List.of(), found);
     }
 
-    private void fails(FakeNodeView node) {
+    private void fails(NodeMemoryView node) {
         clients.observe(node);
         expectOne();
     }
@@ -131,18 +117,18 @@ class MemoryLimitChecksTest {
     @Test
     void eachKindOfQueuedInboundMessageHasItsOwnLimit() {
         long windows = 2 * LIMITS.windowMemory();
-        passes(FakeNodeView.reachedBy(windows, 8_000, 16 << 20));
-        fails(FakeNodeView.reachedBy(windows + 1, 0, 0));
-        fails(FakeNodeView.reachedBy(-1, 0, 0));
-        fails(FakeNodeView.reachedBy(0, 8_001, 0));
-        fails(FakeNodeView.reachedBy(0, 0, (16 << 20) + 1));
+        passes(reachedBy(windows, 8_000, 16 << 20));
+        fails(reachedBy(windows + 1, 0, 0));
+        fails(reachedBy(-1, 0, 0));
+        fails(reachedBy(0, 8_001, 0));
+        fails(reachedBy(0, 0, (16 << 20) + 1));
     }
 
     @Test
     void messagesBufferedWhileSenderIncarnationIsPersistedAreLimited() {
-        passes(new FakeNodeView(0, 0, 0, 0, 0, 0, 1 << 20));
-        fails(new FakeNodeView(0, 0, 0, 0, 0, 0, (1 << 20) + 1));
-        fails(new FakeNodeView(0, 0, 0, 0, 0, 0, -1));
+        passes(node(0, 0, 0, 0, 0, 0, 1 << 20));
+        fails(node(0, 0, 0, 0, 0, 0, (1 << 20) + 1));
+        fails(node(0, 0, 0, 0, 0, 0, -1));
     }
 
     @Test
@@ -156,50 +142,50 @@ class MemoryLimitChecksTest {
 
     @Test
     void commandsAndRefusalsMayExceedBudgetByAtMostAnEighth() {
-        passes(new FakeNodeView(9_000, 0, 0, 0, 0, 0, 0));
-        fails(new FakeNodeView(9_001, 0, 0, 0, 0, 0, 0));
-        fails(new FakeNodeView(-1, 0, 0, 0, 0, 0, 0));
+        passes(node(9_000, 0, 0, 0, 0, 0, 0));
+        fails(node(9_001, 0, 0, 0, 0, 0, 0));
+        fails(node(-1, 0, 0, 0, 0, 0, 0));
     }
 
     @Test
     void forwardingIntoFullWindowIsDetected() {
-        passes(new FakeNodeView(0, 99, 0, 0, 0, 0, 0));
-        fails(new FakeNodeView(0, 100, 0, 0, 0, 0, 0));
+        passes(node(0, 99, 0, 0, 0, 0, 0));
+        fails(node(0, 100, 0, 0, 0, 0, 0));
     }
 
     @Test
     void messagesHeldBackForDiskWriteAreLimited() {
-        passes(new FakeNodeView(0, 0, 256, 0, 0, 0, 0));
-        fails(new FakeNodeView(0, 0, 257, 0, 0, 0, 0));
+        passes(node(0, 0, 256, 0, 0, 0, 0));
+        fails(node(0, 0, 257, 0, 0, 0, 0));
     }
 
     @Test
     void sessionsAreLimitedInNumberAndSizeExceptTheCurrentSession() {
-        passes(new FakeNodeView(0, 0, 0, 2, 600, 600, 0));
-        fails(new FakeNodeView(0, 0, 0, 3, 600, 600, 0));
-        fails(new FakeNodeView(0, 0, 0, 2, 601, 601, 0));
+        passes(node(0, 0, 0, 2, 600, 600, 0));
+        fails(node(0, 0, 0, 3, 600, 600, 0));
+        fails(node(0, 0, 0, 2, 601, 601, 0));
         NodeMemoryCheck tight = new NodeMemoryCheck(report, 8_000, LIMITS, new SessionLimits(1, 2, 100, 1));
-        tight.observe(new FakeNodeView(0, 0, 0, 1, 392, 392, 0));
+        tight.observe(node(0, 0, 0, 1, 392, 392, 0));
         assertEquals(List.of(), found);
-        tight.observe(new FakeNodeView(0, 0, 0, 1, 393, 393, 0));
+        tight.observe(node(0, 0, 0, 1, 393, 393, 0));
         expectOne();
     }
 
     @Test
     void wrongSessionByteCounterIsDetected() {
-        clients.compare(new FakeNodeView(0, 0, 0, 1, 300, 300, 0));
+        clients.compare(node(0, 0, 0, 1, 300, 300, 0));
         assertEquals(List.of(), found);
-        clients.compare(new FakeNodeView(0, 0, 0, 1, 300, 301, 0));
+        clients.compare(node(0, 0, 0, 1, 300, 301, 0));
         expectOne();
     }
 
     @Test
     void connectionHoldingMoreBytesThanCountedIsDetected() {
-        clients.observe(new FakeNodeView(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
+        clients.observe(node(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
         assertEquals(List.of(), found);
-        clients.observe(new FakeNodeView(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_095, 5_096)));
+        clients.observe(node(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_095, 5_096)));
         expectOne();
-        clients.observe(new FakeNodeView(999, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
+        clients.observe(node(999, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
         expectOne();
     }
 
@@ -213,9 +199,9 @@ class MemoryLimitChecksTest {
 
     @Test
     void commandMemoryLeakedByIdleNodeIsDetected() {
-        clients.checkIdle(new FakeNodeView(0, 0, 0, 2, 600, 600, 0));
+        clients.checkIdle(node(0, 0, 0, 2, 600, 600, 0));
         assertEquals(List.of(), found);
-        clients.checkIdle(new FakeNodeView(1, 0, 0, 0, 0, 0, 0));
+        clients.checkIdle(node(1, 0, 0, 0, 0, 0, 0));
         expectOne();
     }
 }

@@ -8,6 +8,7 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.testkit.core.ConsensusCoreDriver;
 import dev.huck.raft.testkit.core.DurableState;
@@ -26,7 +27,8 @@ final class VirtualTimeRaftCluster {
     /** The maximum election timeout, which is the unit of the documented liveness guarantees. */
     static final long TIMEOUT = 1200 * MILLIS;
 
-    private static final Settings SETTINGS = new Settings(Durability.HIGH, 100 * MILLIS, 600 * MILLIS, TIMEOUT, 100);
+    private static final Settings SETTINGS =
+            new Settings(Durability.HIGH, 100 * MILLIS, 600 * MILLIS, TIMEOUT, 100, SessionLimits.DEFAULT);
     private static final ConsensusLimits LIMITS =
             new ConsensusLimits(4096, 64 << 10, 64, 1 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 20);
     private static final long MAX_DELAY_NANOS = SETTINGS.electionMinNanos() / 10;

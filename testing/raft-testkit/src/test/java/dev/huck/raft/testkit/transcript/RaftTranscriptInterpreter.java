@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.testkit.core.ConsensusCoreDriver;
@@ -32,7 +33,7 @@ import java.util.TreeSet;
 final class RaftTranscriptInterpreter {
     private static final long MILLIS = 1_000_000L;
     private static final Settings SETTINGS =
-            new Settings(Durability.HIGH, 100 * MILLIS, 1000 * MILLIS, 1000 * MILLIS, 100);
+            new Settings(Durability.HIGH, 100 * MILLIS, 1000 * MILLIS, 1000 * MILLIS, 100, SessionLimits.DEFAULT);
 
     private final RaftTranscriptFormatter describe = new RaftTranscriptFormatter(id -> "n" + id);
     private final TreeMap<Long, ConsensusCoreDriver> hosts = new TreeMap<>();

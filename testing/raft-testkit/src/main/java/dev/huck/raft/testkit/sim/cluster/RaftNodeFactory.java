@@ -30,12 +30,10 @@ public final class RaftNodeFactory implements SimNodeFactory {
     private static final class RaftNodeHandle implements SimNodeHandle {
         private final RaftNode node;
         private final RaftInvariantView core;
-        private final NodeMemoryView memory;
 
         RaftNodeHandle(RaftNode node) {
             this.node = node;
             this.core = new RaftInvariantView(node.raft());
-            this.memory = node.memory();
         }
 
         @Override
@@ -70,7 +68,7 @@ public final class RaftNodeFactory implements SimNodeFactory {
 
         @Override
         public NodeMemoryView memory() {
-            return memory;
+            return node.memory();
         }
 
         @Override
