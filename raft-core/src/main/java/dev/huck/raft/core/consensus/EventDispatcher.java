@@ -162,7 +162,7 @@ final class EventDispatcher implements RaftEvent.Handler {
     @Override
     public void on(RaftEvent.SnapshotChunkRead chunk) {
         if (raft.role instanceof Leader leading) {
-            leading.replication.chunkRead(chunk);
+            leading.replication.snapshots.chunkRead(chunk);
         } else if (raft.role instanceof Follower follower) {
             follower.chunkRead(chunk);
         }

@@ -8,10 +8,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.Applied;
-import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.core.model.message.RaftMessage.RecoveryTarget;
-import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,25 +17,20 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Brings every peer's log up to date with the leader's: heartbeats, pipelined appends, snapshots (Raft §5.3, §7). */
+/** Brings every peer's log up to date with the leader's: heartbeats and pipelined appends (Raft §5.3). */
 final class LogReplicator {
     private static final int REMEMBERED_ROUNDS = 1024;
     /** Election timeouts without progress after which a peer no longer holds back compaction. */
     private static final long STUCK_TIMEOUTS = 100;
-    /** Election timeouts without progress after which another member is asked to send the snapshot. */
-    private static final long SOURCE_TIMEOUTS = 2;
-    /**
-     * Election timeouts without progress that are allowed while the sending member is still reading the snapshot, which
-     * it verifies completely before it sends the first chunk.
-     */
-    private static final long READING_TIMEOUTS = 10;
+
+    final SnapshotTransfers snapshots;
 
     private final Raft raft;
     /**
      * The peers, sorted by store id. A list is used because there are only a few peers, and every reply looks up
      * several of them.
      */
-    private final List<PeerProgress> peers = new ArrayList<>();
+    final List<PeerProgress> peers = new ArrayList<>();
 
     private final long[] roundSentAt = new long[REMEMBERED_ROUNDS];
     private long round;
@@ -48,6 +40,7 @@ final class LogReplicator {
 
     LogReplicator(Raft raft) {
         this.raft = raft;
+        this.snapshots = new SnapshotTransfers(raft, this);
     }
 
     void open() {
@@ -79,7 +72,8 @@ final class LogReplicator {
         peers.sort(Comparator.comparingLong(peer -> peer.peer));
     }
 
-    private @Nullable PeerProgress progressOf(long peer) {
+    @Nullable
+    PeerProgress progressOf(long peer) {
         for (int i = 0; i < peers.size(); i++) {
             PeerProgress progress = peers.get(i);
             if (progress.peer == peer) {
@@ -93,7 +87,7 @@ final class LogReplicator {
      * Returns a new stream id. The id contains the term, so a reply from an earlier term is never mistaken for a reply
      * in this term.
      */
-    private long newStream() {
+    long newStream() {
         return (raft.term << 24) | ++streams;
     }
 
@@ -309,8 +303,8 @@ final class LogReplicator {
                 && (peer.next != peer.oversizedIndex || peer.inflight.isEmpty())
                 && peer.inflightBytes < Math.min(peer.window, raft.limits.windowBytes())
                 && peer.inflight.size() < raft.limits.windowMessages()) {
-            if (peer.next <= raft.log.base().index() || mustSkipOldEntries(peer)) {
-                beginSnapshot(peer);
+            if (peer.next <= raft.log.base().index() || snapshots.mustSkipOldEntries(peer)) {
+                snapshots.begin(peer);
                 return;
             }
             List<LogEntry> entries = raft.log.slice(peer.next, Long.MAX_VALUE, raft.limits.appendBytes());
@@ -321,27 +315,6 @@ final class LogReplicator {
                 sendEntries(peer, entries);
             }
         }
-    }
-
-    /** Whether a peer has an empty log, and a program that may not support the first entries of this node's log. */
-    private boolean mustSkipOldEntries(PeerProgress peer) {
-        Member member = peer.next == 1 ? raft.configuration().member(peer.peer) : null;
-        return member != null
-                && (member.versions().machineMin() > 1 || needsFreshSnapshot(peer))
-                && (raft.applyScheduler.snapshot().index() > 0 || awaitsFreshSnapshot(peer));
-    }
-
-    private boolean needsFreshSnapshot(PeerProgress peer) {
-        return raft.snapshotsForNewMembers
-                && peer.next == 1
-                && !raft.configuration().isVoter(peer.peer);
-    }
-
-    /** If the snapshot fails, the peer is sent an older one or the log, so that it can still join. */
-    private boolean awaitsFreshSnapshot(PeerProgress peer) {
-        return needsFreshSnapshot(peer)
-                && raft.applyScheduler.snapshot().index() < peer.commitAtStart
-                && raft.applyScheduler.abandonedSnapshots() == peer.abandonedSnapshotsAtStart;
     }
 
     /** Handles entries that were read from the log store for a peer. This class uses negative read tokens. */
@@ -391,7 +364,7 @@ final class LogReplicator {
     private void sendProbe(PeerProgress peer) {
         long before = peer.next - 1;
         if (before < raft.log.base().index()) {
-            beginSnapshot(peer);
+            snapshots.begin(peer);
             return;
         }
         peer.probing = true;
@@ -415,7 +388,7 @@ final class LogReplicator {
      * may have been downgraded since, and only a quorum that understands its leader can correct the configuration. So
      * an unresponsive peer is addressed in version 1.
      */
-    private boolean supportsProtocol2(PeerProgress peer) {
+    boolean supportsProtocol2(PeerProgress peer) {
         return allSupportProtocol2() && silentFor(peer) < raft.settings().electionMinNanos() / 2;
     }
 
@@ -512,20 +485,7 @@ final class LogReplicator {
             } else if (peer.mode == ReplicationMode.SNAPSHOT
                     && isResponsive(peer)
                     && raft.now - peer.sentAt > minReplyTimeout) {
-                if (peer.source != raft.self && !isSourceProgressing(peer)) {
-                    switchSnapshotSource(peer);
-                    continue;
-                }
-                if (peer.snapshotOffset == 0
-                        || peer.snapshot.index() < raft.log.base().index()) {
-                    // The sending member has no snapshot, or the peer needs a newer snapshot by now.
-                    peer.restartSnapshot();
-                    if (peer.source == raft.self && !peer.readingChunk) {
-                        // Choose again: the peer may have been unresponsive when the source was last chosen.
-                        peer.source = chooseSnapshotSource(peer);
-                    }
-                }
-                readChunk(peer);
+                snapshots.resend(peer);
             }
         }
     }
@@ -556,141 +516,8 @@ final class LogReplicator {
         return peer == raft.self || (progress != null && isResponsive(progress));
     }
 
-    private boolean isResponsive(PeerProgress peer) {
+    boolean isResponsive(PeerProgress peer) {
         return silentFor(peer) < raft.settings().electionMaxNanos();
-    }
-
-    private void beginSnapshot(PeerProgress peer) {
-        if (awaitsFreshSnapshot(peer)) {
-            if (raft.applyScheduler.applied() >= peer.commitAtStart) {
-                raft.applyScheduler.takeSnapshot();
-            }
-            return;
-        }
-        peer.skippedSources.clear();
-        sendSnapshot(peer);
-    }
-
-    private void sendSnapshot(PeerProgress peer) {
-        peer.sendSnapshot(newStream(), chooseSnapshotSource(peer), raft.now);
-        readChunk(peer);
-    }
-
-    void chunkUnavailable(ChunkUnavailable none) {
-        PeerProgress peer = progressOf(none.peer());
-        if (peer != null
-                && peer.mode == ReplicationMode.SNAPSHOT
-                && peer.stream == none.stream()
-                && peer.source == none.from()) {
-            if (none.reading()) {
-                peer.readingAt = raft.now;
-            } else {
-                switchSnapshotSource(peer);
-            }
-        }
-    }
-
-    private void switchSnapshotSource(PeerProgress peer) {
-        peer.skippedSources.add(peer.source);
-        sendSnapshot(peer);
-    }
-
-    /**
-     * Chooses the member that sends a snapshot to a peer: preferably a learner rather than a voter, then the member
-     * that is sending the fewest snapshots, and this leader itself only as a last resort.
-     */
-    private long chooseSnapshotSource(PeerProgress peer) {
-        if (!raft.snapshotsFromMembers || !supportsProtocol2(peer) || mustSkipOldEntries(peer)) {
-            return raft.self;
-        }
-        return peers.stream()
-                .filter(member -> member != peer && !peer.skippedSources.contains(member.peer) && canServe(member))
-                .min(Comparator.<PeerProgress, Boolean>comparing(
-                                member -> raft.configuration().isVoter(member.peer))
-                        .thenComparing(this::snapshotsServedBy))
-                .map(member -> member.peer)
-                .orElse(raft.self);
-    }
-
-    private boolean canServe(PeerProgress member) {
-        return raft.configuration().member(member.peer) != null
-                && member.mode == ReplicationMode.REPLICATE
-                && member.match >= raft.log.base().index()
-                && member.nonce == 0
-                && !isStalled(member)
-                && supportsProtocol2(member);
-    }
-
-    /** Whether a member responds but stores no entries: its disk may hang, and then it can't read a snapshot either. */
-    private boolean isStalled(PeerProgress member) {
-        return !member.inflight.isEmpty()
-                && raft.now - member.matchMovedAt
-                        > SOURCE_TIMEOUTS * raft.settings().electionMaxNanos();
-    }
-
-    /** How many peers a member is sending a snapshot to. */
-    private long snapshotsServedBy(PeerProgress member) {
-        return peers.stream()
-                .filter(peer -> peer.mode == ReplicationMode.SNAPSHOT && peer.source == member.peer)
-                .count();
-    }
-
-    /** Whether the member that sends a peer's snapshot is responding, and the transfer has not stalled for too long. */
-    private boolean isSourceProgressing(PeerProgress peer) {
-        PeerProgress source = progressOf(peer.source);
-        long timeout = raft.settings().electionMaxNanos();
-        return source != null
-                && isResponsive(source)
-                && !isStalled(source)
-                && raft.now - Math.max(peer.advancedAt, peer.readingAt) <= SOURCE_TIMEOUTS * timeout
-                && raft.now - peer.advancedAt <= READING_TIMEOUTS * timeout;
-    }
-
-    private void readChunk(PeerProgress peer) {
-        if (peer.readingChunk) {
-            return;
-        }
-        peer.sentAt = raft.now;
-        if (peer.source != raft.self) {
-            raft.send(new ServeChunk(
-                    raft.self,
-                    peer.source,
-                    raft.term,
-                    peer.peer,
-                    peer.stream,
-                    round,
-                    peer.snapshot,
-                    peer.snapshotOffset,
-                    raft.log.base().index()));
-            return;
-        }
-        peer.readingChunk = true;
-        raft.outbox.add(new RaftEffect.ReadSnapshotChunk(peer.peer, peer.stream, peer.snapshot, peer.snapshotOffset));
-    }
-
-    void chunkRead(RaftEvent.SnapshotChunkRead chunk) {
-        PeerProgress peer = progressOf(chunk.peer());
-        if (peer == null || peer.stream != chunk.stream() || peer.mode != ReplicationMode.SNAPSHOT) {
-            return;
-        }
-        peer.readingChunk = false;
-        peer.sentAt = raft.now;
-        if (chunk.total() == 0) {
-            return; // No snapshot is readable at the moment; the chunk is read again when the reply timeout expires.
-        }
-        peer.snapshot = chunk.position();
-        peer.snapshotOffset = chunk.offset();
-        raft.send(new InstallSnapshot(
-                raft.self,
-                peer.peer,
-                raft.term,
-                raft.self,
-                peer.stream,
-                round,
-                chunk.position(),
-                chunk.total(),
-                chunk.offset(),
-                chunk.bytes()));
     }
 
     void snapshotReply(SnapshotReply reply) {
@@ -700,23 +527,9 @@ final class LogReplicator {
         }
         handleRecoveryNonce(peer, reply.round(), reply.nonce());
         answered(peer, reply.round());
-        if (peer.mode != ReplicationMode.SNAPSHOT) {
-            return;
-        }
-        if (peer.source != raft.self && reply.position().index() > peer.snapshot.index()) {
-            // Only the sending member knows which snapshot it sends, so the leader learns that
-            peer.adoptSnapshot(reply.position());
-            // from the reply.
-        }
-        if (!reply.position().equals(peer.snapshot)) {
-            return;
-        }
-        if (reply.done()) {
+        if (peer.mode == ReplicationMode.SNAPSHOT && snapshots.advance(peer, reply)) {
             matched(peer, reply.match(), reply.nonce());
             peer.probe(newStream(), reply.position().index() + 1);
-        } else if (reply.next() != peer.snapshotOffset) { // A reply with the same offset is a duplicate and is ignored.
-            peer.snapshotWanted(reply.next(), raft.now);
-            readChunk(peer);
         }
     }
 }

@@ -142,7 +142,7 @@ final class MessageDispatcher implements RaftMessage.Handler {
     @Override
     public void on(ChunkUnavailable none) {
         if (raft.role instanceof Leader leading && none.term() == raft.term) {
-            leading.replication.chunkUnavailable(none);
+            leading.replication.snapshots.chunkUnavailable(none);
         }
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's record of one peer's replication progress (like etcd's tracker, plus streams). Data only;
- * {@link LogReplicator} changes it.
+ * {@link LogReplicator} and {@link SnapshotTransfers} change it.
  *
  * <p>A stream is one attempt to bring the peer up to date. A reply counts only in the stream that it belongs to, so a
  * late reply to an earlier attempt, or from an earlier term, changes nothing.
