@@ -122,6 +122,7 @@
 
     <!-- The Raft libraries that the profile "peers" benchmarks, and a serializer for the library that has none. Ratis is also
          an engine. -->
+    <aeron.version>1.49.3</aeron.version>
     <jraft.version>1.4.1</jraft.version>
     <kryo.version>5.7.1</kryo.version>
     <microraft.version>0.9</microraft.version>

@@ -22,7 +22,7 @@
     <huck.lint>all,-processing</huck.lint>
     <!-- A command's outcome goes to a callback on its future, so the derived future is not needed. -->
     <huck.errorprone.main>-Xep:FutureReturnValueIgnored:OFF</huck.errorprone.main>
-    <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</huck.test.jvm>
+    <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</huck.test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -43,6 +43,11 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>transport-redcon</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>${aeron.version}</version>
     </dependency>
     <dependency>
       <groupId>com.alipay.sofa</groupId>

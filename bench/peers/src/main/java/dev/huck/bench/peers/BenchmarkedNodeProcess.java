@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import com.google.gson.Gson;
 import dev.huck.harness.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,25 +21,29 @@ final class BenchmarkedNodeProcess {
     private final BufferedReader answers;
 
     /** Starts the node's process with the flags of this JVM, and waits until the node is open. */
-    BenchmarkedNodeProcess(ChildProcesses children, BenchmarkedRaftLibrary library, BenchmarkedNodeConfig config)
-            throws IOException {
+    BenchmarkedNodeProcess(ChildProcesses children, BenchmarkedNodeConfig config) throws IOException {
         Files.createDirectories(config.folder());
         errors = config.folder().resolve("err");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(jvmFlags());
         // Some libraries would otherwise log every command.
         command.add("-Dlogback.configurationFile=huck-bench-logback.xml");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PeerProcessMain.class.getName()));
         command.addAll(List.of(
-                library.name(),
+                new Gson().toJson(config.setup()),
                 "" + config.number(),
-                config.folder().resolve("data").toString()));
-        config.ports().forEach(port -> command.add("" + port));
+                config.folder().resolve("data").toString(),
+                config.sharedMemoryFolder().toString()));
+        config.allPorts().forEach(port -> command.add("" + port));
         process = children.start(new ProcessBuilder(command).redirectError(errors.toFile()));
         requests = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
         answers = process.inputReader(StandardCharsets.UTF_8);
         readAnswer();
+    }
+
+    static List<String> jvmFlags() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments();
     }
 
     String ask(String request) throws IOException {
@@ -60,9 +65,5 @@ final class BenchmarkedNodeProcess {
      */
     Duration cpuTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
-    }
-
-    Process process() {
-        return process;
     }
 }

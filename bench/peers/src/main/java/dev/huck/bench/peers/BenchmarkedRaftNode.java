@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** One of three nodes of a Raft library, embedded in this process. The node runs until the process ends. */
@@ -8,7 +9,7 @@ interface BenchmarkedRaftNode {
     @FunctionalInterface
     interface CommandCallback {
         /**
-         * Called on one of the library's threads when the command has been applied or has failed.
+         * Called on any thread when the command has been applied or has failed.
          *
          * @param failure the error message, or null if the command was applied
          */
@@ -20,4 +21,12 @@ interface BenchmarkedRaftNode {
 
     /** Replicates a command and applies it to the {@link ReplicatedCounter}. Call this only on the leader. */
     void submit(byte[] command, CommandCallback answer);
+
+    /**
+     * Waits at most this long until the thread is unparked, and may return earlier. A library whose client has to poll
+     * for replies does so here.
+     */
+    default void awaitAnswer(long nanos) {
+        LockSupport.parkNanos(this, nanos);
+    }
 }

@@ -15,11 +15,13 @@ import java.nio.ByteBuffer;
 /**
  * A SOFAJRaft node with its own transport (Bolt) and its own log (RocksDB), which is synced by default.
  *
- * <p>SOFAJRaft's user guide ("Performance optimization suggestions") recommends larger batches and buffers for
- * throughput. Both keep their defaults here: batches of 128 and 512 were no faster than batches of 32, and 1,024
- * commands do not fill the buffers.
+ * <p>SOFAJRaft's user guide ("Performance optimization suggestions") leaves the sizes of batches and buffers to a trial.
+ * The batch is a setting here, and 1,024 commands do not fill the buffers. Replication is pipelined by default.
  */
 final class BenchmarkedSofaJRaftNode implements BenchmarkedRaftNode {
+    static final String BATCH = "batch";
+    static final int DEFAULT_BATCH = 32;
+
     private final Node node;
 
     BenchmarkedSofaJRaftNode(BenchmarkedNodeConfig config, ReplicatedCounter sum) {
@@ -29,6 +31,7 @@ final class BenchmarkedSofaJRaftNode implements BenchmarkedRaftNode {
         options.setFsm(new CounterStateMachine(sum));
         options.setLogUri(config.folder().resolve("log").toString());
         options.setRaftMetaUri(config.folder().resolve("meta").toString());
+        options.getRaftOptions().setApplyBatch(Integer.parseInt(config.setup().setting(BATCH, "" + DEFAULT_BATCH)));
         tune(options.getRaftOptions());
         node = new RaftGroupService("bench", JRaftUtils.getPeerId(config.address()), options).start();
     }

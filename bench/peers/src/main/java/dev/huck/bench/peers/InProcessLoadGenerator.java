@@ -59,7 +59,7 @@ final class InProcessLoadGenerator {
                 failure.compareAndSet(null, reason);
             }
             answered.incrementAndGet();
-            if (waiting) {
+            if (waiting && !thread.equals(Thread.currentThread())) {
                 waiting = false;
                 LockSupport.unpark(thread);
             }
@@ -75,7 +75,7 @@ final class InProcessLoadGenerator {
                 if (left <= 0) {
                     return;
                 }
-                LockSupport.parkNanos(this, left);
+                peer.awaitAnswer(left);
             }
         }
     }

@@ -24,28 +24,31 @@ final class PeerProcessMain {
 
     private PeerProcessMain() {}
 
-    /** Runs a node. The arguments are the library, the node's index, its folder, and the ports of all nodes. */
+    /** Runs a node. The arguments are the setup as JSON, the node's index, its two folders, and the ports of all nodes. */
     @SuppressWarnings({"CatchAndPrintStackTrace", "SystemOut"})
     public static void main(String[] arguments) {
         PrintStream answers = System.out;
         System.setOut(System.err); // Keeps the libraries' own output out of the answers.
         List<Integer> ports =
-                Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList();
-        BenchmarkedNodeConfig config =
-                new BenchmarkedNodeConfig(Integer.parseInt(arguments[1]), ports, Path.of(arguments[2]));
+                Arrays.stream(arguments).skip(4).map(Integer::valueOf).toList();
+        BenchmarkedNodeConfig config = new BenchmarkedNodeConfig(
+                new Gson().fromJson(arguments[0], LibrarySetup.class),
+                Integer.parseInt(arguments[1]),
+                ports,
+                Path.of(arguments[2]),
+                Path.of(arguments[3]));
         try {
             Files.createDirectories(config.folder());
-            answer(answers, BenchmarkedRaftLibrary.valueOf(arguments[0]), config);
+            answer(answers, config);
         } catch (Throwable e) {
             e.printStackTrace();
         }
         Runtime.getRuntime().halt(0); // Exits even if the library has left threads running.
     }
 
-    private static void answer(PrintStream answers, BenchmarkedRaftLibrary library, BenchmarkedNodeConfig config)
-            throws IOException {
+    private static void answer(PrintStream answers, BenchmarkedNodeConfig config) throws IOException {
         ReplicatedCounter sum = new ReplicatedCounter();
-        BenchmarkedRaftNode peer = library.open(config, sum);
+        BenchmarkedRaftNode peer = config.setup().library().open(config, sum);
         answers.println(OPEN);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String request = requests.readLine(); request != null; request = requests.readLine()) {

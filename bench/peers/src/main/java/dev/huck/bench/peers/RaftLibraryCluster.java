@@ -1,10 +1,14 @@
 package dev.huck.bench.peers;
 
 import com.google.gson.Gson;
+import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.cluster.BenchmarkHost;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,25 +16,57 @@ import java.util.List;
 
 /** Three nodes of one Raft library, each in its own process. */
 final class RaftLibraryCluster implements AutoCloseable {
-    private static final int NODES = 3;
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
+    private final LibrarySetup setup;
     private final ChildProcesses children;
     private final List<BenchmarkedNodeProcess> nodes = new ArrayList<>();
     private long commands;
 
-    RaftLibraryCluster(ChildProcesses children, Path folder, BenchmarkedRaftLibrary library) throws IOException {
-        this.children = children;
-        List<Integer> ports = BenchmarkHost.freePorts(NODES);
+    /**
+     * Starts the nodes, and waits until they have a leader.
+     *
+     * @param folder where the nodes write; it is emptied first, and deleted with the cluster
+     */
+    RaftLibraryCluster(Path folder, LibrarySetup setup) throws IOException {
+        this.setup = setup;
+        ScratchFolder disk = new ScratchFolder(folder);
+        ScratchFolder memory = new ScratchFolder(
+                Files.createTempDirectory(Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : folder, "huck-bench-"));
+        children = new ChildProcesses(() -> {
+            memory.close();
+            disk.close();
+        });
         try {
-            for (int i = 0; i < NODES; i++) {
+            List<Integer> ports = Await.retrying("free ports", RaftLibraryCluster::freePorts);
+            for (int i = 0; i < BenchmarkedNodeConfig.NODES; i++) {
                 nodes.add(new BenchmarkedNodeProcess(
-                        children, library, new BenchmarkedNodeConfig(i, ports, folder.resolve("" + i))));
+                        children,
+                        new BenchmarkedNodeConfig(
+                                setup,
+                                i,
+                                ports,
+                                folder.resolve("" + i),
+                                memory.folder().resolve("" + i))));
             }
             leader();
         } catch (IOException e) {
             close();
             throw e;
         }
+    }
+
+    /** Returns ports that are free for TCP, and fails if one of them is taken for UDP, which Aeron uses. */
+    private static List<Integer> freePorts() throws IOException {
+        List<Integer> ports = BenchmarkHost.freePorts(BenchmarkedNodeConfig.PORTS);
+        for (int port : ports) {
+            new DatagramSocket(port, InetAddress.getLoopbackAddress()).close();
+        }
+        return ports;
+    }
+
+    LibrarySetup setup() {
+        return setup;
     }
 
     private BenchmarkedNodeProcess leader() throws IOException {
@@ -75,6 +111,6 @@ final class RaftLibraryCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(node -> children.kill(node.process()));
+        children.close();
     }
 }

@@ -17,9 +17,14 @@ final class ReplicatedCounter {
     }
 
     /** Applies a command. Only one thread may call this at a time. */
-    @SuppressWarnings("NonAtomicVolatileUpdate")
     long add(ByteBuffer command) {
-        return value += command.getLong(command.position());
+        return add(command.getLong(command.position()));
+    }
+
+    /** Applies a command, given the number with which it begins. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    long add(long increment) {
+        return value += increment;
     }
 
     /** Restores the counter from a snapshot. */

@@ -2,8 +2,6 @@ package dev.huck.bench.peers;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.bench.baseline.ScratchFolder;
-import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,9 +18,7 @@ class BenchmarkedRaftLibraryTest {
     @ParameterizedTest
     @EnumSource
     void everyNodeAppliesEachCommandOnce(BenchmarkedRaftLibrary library) throws IOException {
-        Path data = folder.resolve("nodes");
-        try (ChildProcesses children = new ChildProcesses(new ScratchFolder(data));
-                RaftLibraryCluster cluster = new RaftLibraryCluster(children, data, library)) {
+        try (RaftLibraryCluster cluster = new RaftLibraryCluster(folder.resolve("nodes"), LibrarySetup.of(library))) {
             assertTrue(cluster.load(16, Duration.ofMillis(500)).perSecond() > 0);
             cluster.verifyAppliedOnce();
         }

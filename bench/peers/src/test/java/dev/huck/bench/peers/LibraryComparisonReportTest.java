@@ -3,13 +3,13 @@ package dev.huck.bench.peers;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Map;
+import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class LibraryComparisonReportTest {
-    private final LibraryComparisonReport report = new LibraryComparisonReport(Map.of("processors", "2"));
+    private final LibraryComparisonReport report = new LibraryComparisonReport();
 
     @Test
     void inMemoryLibraryGetsNoThroughputRatio() {
@@ -34,8 +34,20 @@ class LibraryComparisonReportTest {
         assertTrue(report.markdown().contains("| 2.50 × as fast |"), report.markdown());
     }
 
+    @Test
+    void earlyRateIsComparedOnlyWithEarlyRates() {
+        measured(report, 1, BenchmarkedRaftLibrary.HUCK_SEGMENT, 400);
+        measured(report, 1, BenchmarkedRaftLibrary.AERON, 100);
+        Load early = new Load(64, true);
+        report.add(1, early, LibrarySetup.of(BenchmarkedRaftLibrary.HUCK_SEGMENT), new ClusterMeasurement(60, 1, 2, 3));
+        report.add(1, early, LibrarySetup.of(BenchmarkedRaftLibrary.AERON), new ClusterMeasurement(20, 1, 2, 3));
+        String table = report.markdown();
+        assertTrue(table.contains("| 64 in flight | aeron | 1 | 100 | 1 | 2 | 3.0 | 4.00 × as fast |"), table);
+        assertTrue(table.contains("after 20 s | aeron | 1 | 20 | 1 | 2 | 3.0 | 3.00 × as fast |"), table);
+    }
+
     private static void measured(
             LibraryComparisonReport report, int round, BenchmarkedRaftLibrary library, double perSecond) {
-        report.add(round, 64, library, new ClusterMeasurement(perSecond, 1, 2, 3));
+        report.add(round, Load.warm(64), LibrarySetup.of(library), new ClusterMeasurement(perSecond, 1, 2, 3));
     }
 }
