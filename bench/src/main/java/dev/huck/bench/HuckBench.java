@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Measures the cost of a command in each part of a node, with JMH: huck-bench parts --help",
-            "Compares Huck with other Raft libraries: huck-bench peers --help"
+            "Compares Huck with other Raft libraries: huck-bench peers --help",
+            "Measures the figures of the performance page: huck-bench report --help"
         },
         subcommands = {
             LogBenchCommand.class,

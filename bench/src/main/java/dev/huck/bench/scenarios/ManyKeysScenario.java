@@ -3,10 +3,12 @@ package dev.huck.bench.scenarios;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.cluster.RedisBaselineServer;
+import dev.huck.bench.cluster.ServerUnderTest;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ProcessResourceUsage;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.MeasurementPlan;
 import dev.huck.bench.scenarios.support.PeriodicWriter;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.harness.Await;
@@ -14,15 +16,18 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Writes ten million keys in random order and overwrites them all, at full speed and with default settings, first on
- * redis-server and then on Huck. Each server is then killed and restarted, and a fourth node joins under load.
+ * Writes ten million keys in random order to three nodes and overwrites them, at full speed and with default settings,
+ * then kills and restarts a node. Rates are compared with those on a tenth of the keys, and a node's memory and restart
+ * with those of a redis-server. Overwriting every key, and a fourth node that joins under load, are optional.
  */
 final class ManyKeysScenario implements BenchmarkScenario {
-    private static final long KEYS = 10_000_000;
     /** The memory per key that four nodes need together. */
     private static final long BYTES_PER_KEY = 1_100;
 
     private static final Object[] OTHER_WRITE = {"SET", "other", "value"};
+    /** How many times longer than a round a load runs that is measured only once. */
+    private static final int LONG_RUN_FACTOR = 10;
+
     private static final double MAX_JOIN_SECONDS = 600;
 
     @Override
@@ -32,31 +37,38 @@ final class ManyKeysScenario implements BenchmarkScenario {
 
     @Override
     public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        SetCommandLoad many = SetCommandLoad.BASE.withKeys(context.isQuick() ? KEYS / 10 : KEYS);
+        SetCommandLoad many = SetCommandLoad.BASE.withKeys(context.plan().manyKeys());
         context.requireMemory(many.keys() * BYTES_PER_KEY);
         RedisFigures redis = measureRedis(context, many);
         try (BenchmarkedHuckCluster huck = context.cluster(3)) {
             measureWrites(context, many, huck, redis, findings);
             measureRestart(huck, redis, findings);
-            measureJoin(many, huck, findings);
+            if (!context.plan().isBrief()) {
+                measureJoin(many, huck, findings);
+            }
         }
     }
 
-    private record RedisFigures(LoadResult written, LoadResult overwritten, double slowestMillis, double restart) {}
+    private record RedisFigures(double peakMb, double slowestMillis, double restart) {}
 
     private static RedisFigures measureRedis(BenchmarkScenarioContext context, SetCommandLoad many) throws IOException {
         try (RedisBaselineServer redis = context.redis();
                 PeriodicWriter other = new PeriodicWriter(redis.address(), OTHER_WRITE)) {
             redis.enableRewrites();
-            LoadResult written = many.setEachKey(redis);
-            LoadResult overwritten = many.setEachKey(redis);
+            many.setEachKey(redis);
+            LoadResult overwritten = overwrite(context.plan(), many, redis);
             double slowestMillis = other.stop().slowestMillis();
             redis.awaitRewrite();
             redis.kill();
             long start = System.nanoTime();
             redis.restart();
-            return new RedisFigures(written, overwritten, slowestMillis, secondsSince(start));
+            return new RedisFigures(peakMb(overwritten), slowestMillis, secondsSince(start));
         }
+    }
+
+    private static LoadResult overwrite(MeasurementPlan plan, SetCommandLoad many, ServerUnderTest server)
+            throws IOException {
+        return plan.isBrief() ? many.run(server, LONG_RUN_FACTOR * plan.seconds()) : many.setEachKey(server);
     }
 
     private static void measureWrites(
@@ -70,24 +82,24 @@ final class ManyKeysScenario implements BenchmarkScenario {
         try (StabilityMonitor stability = new StabilityMonitor(huck, OTHER_WRITE)) {
             stability.count(fewer.setEachKey(huck));
             // Without a warm-up, a JVM that is still getting faster would hide the cost of more keys.
-            stability.count(fewer.run(huck, context.seconds(25)));
-            LoadResult few = stability.count(fewer.run(huck, context.seconds(15)));
+            stability.count(fewer.run(huck, context.plan().warmUp()));
+            LoadResult few = stability.count(
+                    fewer.run(huck, LONG_RUN_FACTOR * context.plan().seconds()));
             LoadResult written = stability.count(many.setEachKey(huck));
-            LoadResult overwritten = stability.count(many.setEachKey(huck));
+            LoadResult overwritten = stability.count(overwrite(context.plan(), many, huck));
+            String fewerKeys = "%,d keys".formatted(fewer.keys());
             stability.report("%,d keys".formatted(many.keys()), findings);
             findings.accept(ScenarioResult.of("the slowest write on redis-server", redis.slowestMillis(), "ms"));
             findings.accept(ScenarioResult.of("writing", written.perSecond(), "SET/s")
-                    .withBaseline(redis.written().perSecond()));
+                    .withBaseline(fewerKeys, few.perSecond()));
             findings.accept(ScenarioResult.of("overwriting", overwritten.perSecond(), "SET/s")
-                    .withBaseline(redis.overwritten().perSecond()));
+                    .withBaseline(fewerKeys, few.perSecond()));
             findings.accept(ScenarioResult.of(
-                            "CPU time per overwriting SET, against %,d keys".formatted(fewer.keys()),
-                            overwritten.usage().serverMicros(),
-                            "µs")
-                    .withBaseline(few.usage().serverMicros())
+                            "CPU time per overwriting SET", overwritten.usage().serverMicros(), "µs")
+                    .withBaseline(fewerKeys, few.usage().serverMicros())
                     .atMost(1.5));
             findings.accept(ScenarioResult.of("peak resident memory of the largest node", peakMb(overwritten), "MB")
-                    .withBaseline(peakMb(redis.overwritten()))
+                    .withBaseline("Redis", redis.peakMb())
                     .atMost(1.5));
         }
     }
@@ -100,7 +112,7 @@ final class ManyKeysScenario implements BenchmarkScenario {
         follower.restart();
         Await.retrying("restarted node", () -> isUpToDate(follower) ? follower : null);
         findings.accept(ScenarioResult.of("restart after kill -9, until a read succeeds", secondsSince(start), "s")
-                .withBaseline(redis.restart())
+                .withBaseline("Redis", redis.restart())
                 .atMost(1.5));
     }
 

@@ -13,13 +13,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Compares three shards, at both ports, with one group. Then uses the warm clusters to measure the {@link ShardCosts}. */
+/** Compares three shards, at both ports, with one group. Then optionally uses the warm clusters to measure the {@link ShardCosts}. */
 final class ShardThroughputScenario implements BenchmarkScenario {
     private static final SetCommandLoad SETS = SetCommandLoad.BASE;
     private static final int SHARDS = 3;
-    private static final int ROUNDS = 5;
-    private static final double ROUND_SECONDS = 1;
-    private static final double WARM_UP_SECONDS = 30;
 
     @Override
     public String name() {
@@ -34,6 +31,9 @@ final class ShardThroughputScenario implements BenchmarkScenario {
                 layout.awaitSettled();
                 List<LoadProtocol> sets = layout.setsByShard(SETS);
                 compare(context, plain, layout, new PerTargetProtocol(sets), findings);
+                if (context.plan().isBrief()) {
+                    return;
+                }
                 ShardCosts.measureCommands(context, layout, sets.get(0), findings);
             }
             ShardCosts.measureIdleMembers(context, plain, findings);
@@ -59,26 +59,22 @@ final class ShardThroughputScenario implements BenchmarkScenario {
         AlternatingLoads.Load usualPort =
                 seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor());
         List<AlternatingLoads.Load> loads = List.of(oneGroup, clusterPort, usualPort);
-        AlternatingLoads.measure(2, context.seconds(WARM_UP_SECONDS / 2), loads);
+        AlternatingLoads.measure(2, context.plan().warmUp() / 2, loads);
         List<AlternatingLoads.Medians> medians =
-                AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-        findings.accept(ScenarioResult.of(
-                        "three shards against one group, cluster port",
-                        medians.get(1).rate(),
-                        "SET/s")
-                .withBaseline(medians.get(0).rate())
-                .atLeast(0.8));
-        findings.accept(ScenarioResult.of(
-                        "three shards against one group, usual port",
-                        medians.get(2).rate(),
-                        "SET/s")
-                .withBaseline(medians.get(0).rate())
-                .atLeast(0.6));
+                AlternatingLoads.measure(context.plan().rounds(), context.plan().seconds(), loads);
+        findings.accept(
+                ScenarioResult.of("three shards, cluster port", medians.get(1).rate(), "SET/s")
+                        .withBaseline("one group", medians.get(0).rate())
+                        .atLeast(0.8));
+        findings.accept(
+                ScenarioResult.of("three shards, usual port", medians.get(2).rate(), "SET/s")
+                        .withBaseline("one group", medians.get(0).rate())
+                        .atLeast(0.6));
         findings.accept(ScenarioResult.of(
                         "CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
-                .withBaseline(medians.get(0).cpuMicros()));
+                .withBaseline("one group", medians.get(0).cpuMicros()));
         findings.accept(
                 ScenarioResult.of("CPU time per SET, usual port", medians.get(2).cpuMicros(), "µs")
-                        .withBaseline(medians.get(0).cpuMicros()));
+                        .withBaseline("one group", medians.get(0).cpuMicros()));
     }
 }

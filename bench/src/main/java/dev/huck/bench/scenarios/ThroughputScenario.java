@@ -2,55 +2,38 @@ package dev.huck.bench.scenarios;
 
 import static dev.huck.bench.load.protocol.LoadOperationMix.GET;
 import static dev.huck.bench.load.protocol.LoadOperationMix.MIXED;
-import static dev.huck.bench.load.protocol.LoadOperationMix.RATE_LIMITER;
 import static dev.huck.bench.load.protocol.LoadOperationMix.SET;
 import static dev.huck.bench.load.protocol.LoadOperationMix.SET_WAITAOF;
-import static dev.huck.bench.load.protocol.LoadOperationMix.ZADD;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
-import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.load.LoadGenerator;
-import dev.huck.bench.load.LoadSpec;
-import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.bench.scenarios.support.AlternatingLoads;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.MeasurementPlan;
 import dev.huck.bench.scenarios.support.RepeatedMeasurements;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Measures the throughput of three nodes for common loads of 50 connections, against one redis-server and against a
- * redis-server with two replicas and {@code WAITAOF}. The servers take turns.
+ * Compares three nodes with a redis-server that has two replicas and answers {@code WAITAOF}, and a new cluster's first
+ * SETs with its warm rate. Optionally compares loads through a follower with the same loads at the leader.
  */
 final class ThroughputScenario implements BenchmarkScenario {
-    private static final int ROUNDS = 5;
     private static final SetCommandLoad BASE = SetCommandLoad.BASE;
     private static final long FIRST_SETS = 40_000;
+    private static final String REDIS = "Redis with replicas and WAITAOF";
 
-    /** A load, and the goal for its ratio to Redis. */
-    private record MeasuredLoad(String name, LoadOperationMix command, int pipeline, boolean atFollower, double goal) {
-        String description() {
-            return name + (atFollower ? " through a follower" : "") + ", pipeline " + pipeline;
-        }
-    }
+    private static final ComparedLoad UNPIPELINED = new ComparedLoad("three nodes: SET", SET, 1, 2.5);
+    private static final ComparedLoad PIPELINED = new ComparedLoad("three nodes: SET", SET, 16, 2);
 
-    private static final List<MeasuredLoad> AGAINST_ONE_REDIS = List.of(
-            new MeasuredLoad("SET", SET, 1, false, 0.7),
-            new MeasuredLoad("SET", SET, 16, false, 0.8),
-            new MeasuredLoad("GET", GET, 1, false, 0.7),
-            new MeasuredLoad("GET", GET, 16, false, 0.8),
-            new MeasuredLoad("SET", SET, 16, true, 0.6),
-            new MeasuredLoad("GET", GET, 16, true, 0.7),
-            new MeasuredLoad("SET and GET in turn", MIXED, 16, true, Double.NEGATIVE_INFINITY),
-            new MeasuredLoad("ZADD into one set", ZADD, 16, false, 0.7),
-            new MeasuredLoad("a rate limiter by EVAL", RATE_LIMITER, 16, false, 0.6));
-
-    private static final List<MeasuredLoad> AGAINST_REPLICATED_REDIS = List.of(
-            new MeasuredLoad("SET against replicas and WAITAOF", SET, 1, false, 2.5),
-            new MeasuredLoad("SET against replicas and WAITAOF", SET, 16, false, 2.5));
+    private static final List<ComparedLoad> THROUGH_A_FOLLOWER = List.of(
+            new ComparedLoad("SET through a follower", SET, 16, ComparedLoad.NO_GOAL),
+            new ComparedLoad("GET through a follower", GET, 16, ComparedLoad.NO_GOAL),
+            new ComparedLoad("SET and GET in turn through a follower", MIXED, 16, ComparedLoad.NO_GOAL));
 
     @Override
     public String name() {
@@ -59,23 +42,28 @@ final class ThroughputScenario implements BenchmarkScenario {
 
     @Override
     public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (RedisBaselineServer redis = context.redis();
-                BenchmarkedHuckCluster huck = context.cluster(3)) {
-            findings.accept(ScenarioResult.of("a new cluster's first 40,000 SETs, pipeline 1", firstSets(huck), "/s")
-                    .withBaseline(firstSets(redis))
-                    .atLeast(0.4));
+        MeasurementPlan plan = context.plan();
+        try (ReplicatedRedisServers redis = context.replicatedRedis()) {
             BASE.fill(redis);
-            BASE.fill(huck);
-            for (MeasuredLoad load : AGAINST_ONE_REDIS) {
-                rate(huck, target(huck, load), load.command(), load.pipeline(), context.seconds(6)); // Warm-up.
+            firstSets(redis); // Warms up the load generator, which would otherwise slow down the first new cluster.
+            RepeatedMeasurements firstSets = new RepeatedMeasurements();
+            for (int round = 1; round < plan.rounds(); round++) {
+                try (BenchmarkedHuckCluster huck = context.cluster(3)) {
+                    firstSets.add(firstSets(huck));
+                }
             }
-            for (MeasuredLoad load : AGAINST_ONE_REDIS) {
-                findings.accept(compare(context, load, huck, redis, load.command()));
-            }
-            try (ReplicatedRedisServers replicated = context.replicatedRedis()) {
-                BASE.fill(replicated);
-                for (MeasuredLoad load : AGAINST_REPLICATED_REDIS) {
-                    findings.accept(compare(context, load, huck, replicated, SET_WAITAOF));
+            try (BenchmarkedHuckCluster huck = context.cluster(3)) {
+                firstSets.add(firstSets(huck));
+                BASE.fill(huck);
+                ComparedLoad.warmUp(List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)), plan.warmUp());
+                double warm = compare(plan, UNPIPELINED, huck, redis, findings);
+                compare(plan, PIPELINED, huck, redis, findings);
+                findings.accept(
+                        ScenarioResult.of("a new cluster's first 40,000 SETs, pipeline 1", firstSets.median(), "/s")
+                                .withBaseline("its warm rate", warm)
+                                .atLeast(0.6));
+                if (!plan.isBrief()) {
+                    compareFollower(plan, huck, findings);
                 }
             }
         }
@@ -88,44 +76,25 @@ final class ThroughputScenario implements BenchmarkScenario {
                 .perSecond();
     }
 
-    private static ScenarioResult compare(
-            BenchmarkScenarioContext context,
-            MeasuredLoad load,
-            BenchmarkedHuckCluster huck,
+    private static double compare(
+            MeasurementPlan plan,
+            ComparedLoad load,
+            ServerUnderTest huck,
             ServerUnderTest redis,
-            LoadOperationMix redisCommand)
+            Consumer<ScenarioResult> findings)
             throws IOException {
-        RepeatedMeasurements ofHuck = new RepeatedMeasurements();
-        RepeatedMeasurements ofRedis = new RepeatedMeasurements();
-        double seconds = context.seconds(1.5);
-        for (int i = 0; i < ROUNDS; i++) {
-            ofRedis.add(rate(redis, redis.address(), redisCommand, load.pipeline(), seconds));
-            ofHuck.add(rate(huck, target(huck, load), load.command(), load.pipeline(), seconds));
+        return load.compare(
+                plan, load.on(huck), REDIS, load.withCommand(SET_WAITAOF).on(redis), findings);
+    }
+
+    private static void compareFollower(
+            MeasurementPlan plan, BenchmarkedHuckCluster huck, Consumer<ScenarioResult> findings) throws IOException {
+        String follower = huck.follower().address();
+        List<AlternatingLoads.Load> all = new ArrayList<>();
+        THROUGH_A_FOLLOWER.forEach(load -> all.addAll(List.of(load.on(huck, follower), load.on(huck))));
+        ComparedLoad.warmUp(all, plan.warmUp());
+        for (ComparedLoad load : THROUGH_A_FOLLOWER) {
+            load.compare(plan, load.on(huck, follower), "at the leader", load.on(huck), findings);
         }
-        return ScenarioResult.of(load.description(), ofHuck.median(), "/s")
-                .withBaseline(ofRedis.median())
-                .atLeast(load.goal());
-    }
-
-    private static String target(BenchmarkedHuckCluster huck, MeasuredLoad load) throws IOException {
-        return load.atFollower() ? huck.follower().address() : huck.address();
-    }
-
-    private static double rate(
-            ServerUnderTest server, String target, LoadOperationMix command, int pipeline, double seconds)
-            throws IOException {
-        LoadSpec load = new LoadSpec(
-                List.of(target),
-                BASE.connections(),
-                pipeline,
-                command,
-                BASE.size(),
-                BASE.keys(),
-                false,
-                0.1,
-                seconds,
-                0,
-                null);
-        return LoadGenerator.run(load, server.resourceMonitor()).perSecond();
     }
 }

@@ -15,9 +15,12 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Locale;
 
-/** A Huck node embedded as the README shows, with default options except for the log store. */
+/** A Huck node embedded as the README shows, with default options except for the log store and the durability. */
 final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
+    static final String DURABILITY = "durability";
+
     private final int members;
     private final Node node;
     private final Client client;
@@ -28,7 +31,8 @@ final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
                 .directory(config.folder())
                 .address(config.address())
                 .backend(backend)
-                .durability(Durability.HIGH);
+                .durability(Durability.valueOf(
+                        config.setup().setting(DURABILITY, "high").toUpperCase(Locale.ROOT)));
         if (config.number() > 0) {
             options.join(config.addresses().get(0));
         }

@@ -1,9 +1,13 @@
 package dev.huck.bench.peers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
+import dev.huck.bench.report.ReportSection.Target;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +48,21 @@ class LibraryComparisonReportTest {
         String table = report.markdown();
         assertTrue(table.contains("| 64 in flight | aeron | 1 | 100 | 1 | 2 | 3.0 | 4.00 × as fast |"), table);
         assertTrue(table.contains("after 20 s | aeron | 1 | 20 | 1 | 2 | 3.0 | 3.00 × as fast |"), table);
+    }
+
+    @Test
+    void targetIsJudgedAgainstThePeersFastestSetup() {
+        Load load = Load.warm(1);
+        report.add(1, load, LibrarySetup.of(BenchmarkedRaftLibrary.HUCK_SEGMENT), new ClusterMeasurement(100, 1, 2, 3));
+        Map.of("sleep", 50, "yield", 200)
+                .forEach((idle, rate) -> report.add(
+                        1,
+                        load,
+                        new LibrarySetup(BenchmarkedRaftLibrary.AERON, Map.of("idle", idle)),
+                        new ClusterMeasurement(rate, 1, 2, 3)));
+        assertEquals(
+                List.of(new Target("huck segment, 1 in flight, against aeron", 0.5, 1)),
+                LibrarySections.targets(report));
     }
 
     private static void measured(

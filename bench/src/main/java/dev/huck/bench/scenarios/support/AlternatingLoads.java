@@ -22,8 +22,8 @@ public final class AlternatingLoads {
         }
     }
 
-    /** The medians of a load's rounds: operations per second, and the CPU time of all servers for one. */
-    public record Medians(double rate, double cpuMicros) {}
+    /** The medians of a load's rounds: operations per second, the CPU time of all servers for one, and the latency. */
+    public record Medians(double rate, double cpuMicros, double p99Micros) {}
 
     /** Returns the medians of each load. */
     public static List<Medians> measure(int rounds, double seconds, List<Load> loads) throws IOException {
@@ -38,7 +38,9 @@ public final class AlternatingLoads {
         return results.stream()
                 .map(each -> new Medians(
                         PerformanceMetrics.median(each, LoadResult::perSecond),
-                        PerformanceMetrics.median(each, result -> result.usage().serverMicros())))
+                        PerformanceMetrics.median(each, result -> result.usage().serverMicros()),
+                        PerformanceMetrics.median(
+                                each, result -> result.latency().p99())))
                 .toList();
     }
 }

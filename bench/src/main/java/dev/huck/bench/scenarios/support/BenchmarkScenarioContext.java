@@ -30,6 +30,7 @@ public final class BenchmarkScenarioContext {
     private final Path folder;
     private final boolean quick;
     private @Nullable Path baseline;
+    private MeasurementPlan plan;
     private int started;
 
     /**
@@ -42,6 +43,17 @@ public final class BenchmarkScenarioContext {
         this.launcher = launcher;
         this.folder = folder;
         this.quick = quick;
+        plan = quick ? MeasurementPlan.QUICK : MeasurementPlan.STANDARD;
+    }
+
+    /** Replaces the plan of a standard or quick run. */
+    public BenchmarkScenarioContext withPlan(MeasurementPlan other) {
+        plan = other;
+        return this;
+    }
+
+    public MeasurementPlan plan() {
+        return plan;
     }
 
     public Path folder() {

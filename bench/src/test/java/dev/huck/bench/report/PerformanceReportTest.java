@@ -1,0 +1,59 @@
+package dev.huck.bench.report;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.bench.report.ReportSection.Target;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PerformanceReportTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void partThatIsMeasuredAgainReplacesOnlyItsOwnResults() throws IOException {
+        save("first", "17", 1.5);
+        save("second", "17", 3);
+        String text = save("first", "17", 2.5);
+
+        assertFalse(text.contains("1.50"), text);
+        assertTrue(text.contains("| first | 2.50 | 2.0 | reached |\n| second | 3.00 | 2.0 | reached |"), text);
+        assertTrue(text.contains("| third |  |  |  |  | not measured |"), text);
+    }
+
+    @Test
+    void reportNamesAPartThatWasMeasuredInAnotherEnvironment() throws IOException {
+        save("first", "17", 1);
+        String text = save("second", "25", 1);
+
+        assertTrue(text.contains("| Java | 17 |"), text);
+        assertTrue(text.contains("| second |  |  |  |  | Java: 25 |"), text);
+        assertTrue(text.contains("| second | 1.00 | 2.0 | missed |"), text);
+    }
+
+    @Test
+    void barsAreProportionalWithinTheirGroup() {
+        String svg = new BarChart("a < b")
+                .add("small", "one", 1, true)
+                .add("small", "four", 4, false)
+                .add("large", "many", 4_000, true)
+                .svg();
+
+        assertTrue(svg.matches("(?s).*a &lt; b.*width=\"95\".*width=\"380\".*width=\"380\".*>4,000<.*"), svg);
+    }
+
+    private String save(String part, String java, double ratio) throws IOException {
+        PerformanceReport report = new PerformanceReport(folder, List.of("first", "second", "third"));
+        report.save(
+                part,
+                Map.of("Java", java),
+                new ReportSection(part, "text\n", Map.of(), List.of(new Target(part, ratio, 2)), false));
+        return Files.readString(report.file());
+    }
+}
