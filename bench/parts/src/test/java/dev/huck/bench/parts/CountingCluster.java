@@ -1,0 +1,176 @@
+package dev.huck.bench.parts;
+
+import dev.huck.bench.report.PerformanceMetrics;
+import dev.huck.example.clone.CloneMachine;
+import dev.huck.harness.Await;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Three nodes of the Redis clone in this JVM, with their real threads, sockets and logs, whose work is counted. Each
+ * batch starts on an idle cluster, so the host's speed does not decide how commands are grouped.
+ */
+final class CountingCluster implements AutoCloseable {
+    private static final int NODES = 3;
+    private static final int WARM_UP_BATCHES = 32;
+    private static final int ROUNDS = 15;
+    private static final int BATCHES_PER_ROUND = 8;
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /** What a batch costs all three nodes and the client together. */
+    record Cost(double bytes, double syncs, double handOvers) {}
+
+    /** Sends commands, and checks their replies. */
+    @FunctionalInterface
+    interface Batch {
+        void run() throws Exception;
+    }
+
+    private final com.sun.management.ThreadMXBean allocations =
+            (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private final CountingEnvironment[] environments = new CountingEnvironment[NODES];
+    private final List<Node> nodes = new ArrayList<>();
+    private final Semaphore arrived = new Semaphore(0);
+    private final Semaphore resumed = new Semaphore(0);
+    private final Runnable arrive = arrived::release;
+    private final Runnable pause = () -> {
+        arrived.release();
+        resumed.acquireUninterruptibly();
+    };
+
+    CountingCluster(Path folder) throws Exception {
+        for (int i = 0; i < NODES; i++) {
+            // Heartbeats are rare, so that few fall into a batch, and a busy host causes no election.
+            Options.Builder builder = Options.builder()
+                    .directory(folder.resolve("" + i))
+                    .address("127.0.0.1:0")
+                    .heartbeat(Duration.ofSeconds(2))
+                    .electionTimeoutMin(Duration.ofSeconds(20))
+                    .electionTimeoutMax(Duration.ofSeconds(30));
+            if (i > 0) {
+                builder.join(leader().address());
+            }
+            Options options = builder.build();
+            environments[i] = new CountingEnvironment(new ProductionEnvironment(options, Throwable::printStackTrace));
+            nodes.add(RaftNode.open(environments[i], options, CloneMachine::new));
+        }
+        Await.until(
+                "three voters",
+                () -> leader().status().members().stream()
+                                .filter(MemberInfo::voter)
+                                .count()
+                        == NODES);
+    }
+
+    Node leader() {
+        return nodes.get(0);
+    }
+
+    /** Sends commands while the leader's event threads are paused, so that the threads find all commands at once. */
+    void whileLeaderIsPaused(Batch send) throws Exception {
+        int paused = runOnEachThread(environments[0], pause);
+        try {
+            send.run();
+        } finally {
+            resumed.release(paused);
+        }
+    }
+
+    /**
+     * Returns the cost of a warm batch. A round's mean includes work that only some batches do, and the median of the
+     * rounds leaves out the work of timers.
+     */
+    Cost measure(Batch batch) throws Exception {
+        run(batch, WARM_UP_BATCHES);
+        List<Cost> rounds = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            long[] threads = allocations.getAllThreadIds();
+            Cost before = total(threads);
+            run(batch, BATCHES_PER_ROUND);
+            Cost after = total(threads);
+            rounds.add(new Cost(
+                    after.bytes - before.bytes, after.syncs - before.syncs, after.handOvers - before.handOvers));
+        }
+        return new Cost(
+                PerformanceMetrics.median(rounds, Cost::bytes) / BATCHES_PER_ROUND,
+                PerformanceMetrics.median(rounds, Cost::syncs) / BATCHES_PER_ROUND,
+                PerformanceMetrics.median(rounds, Cost::handOvers) / BATCHES_PER_ROUND);
+    }
+
+    private Cost total(long[] threads) {
+        return new Cost(
+                (double) Arrays.stream(allocations.getThreadAllocatedBytes(threads))
+                        .sum(),
+                (double) Arrays.stream(environments)
+                        .mapToLong(node -> node.log().syncs())
+                        .sum(),
+                (double) handOvers());
+    }
+
+    private void run(Batch batch, int times) throws Exception {
+        for (int i = 0; i < times; i++) {
+            batch.run();
+            awaitIdle();
+        }
+    }
+
+    /** Waits until all logs have synced the leader's entries, and the event threads have run their tasks. */
+    private void awaitIdle() throws InterruptedException, TimeoutException {
+        long begin = System.nanoTime();
+        for (CountingEnvironment node : environments) {
+            while (node.log().syncedIndex() < environments[0].log().appendedIndex()) {
+                if (System.nanoTime() - begin > Await.TIMEOUT.toNanos()) {
+                    throw new TimeoutException("a node has not synced the leader's entries");
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+        long before;
+        do {
+            before = handOvers();
+            for (CountingEnvironment node : environments) {
+                runOnEachThread(node, arrive);
+            }
+        } while (handOvers() != before);
+    }
+
+    /** Gives a task to each event thread, waits until all have begun it, and returns the number of threads. */
+    private int runOnEachThread(CountingEnvironment node, Runnable task) throws InterruptedException, TimeoutException {
+        int count = 0;
+        for (EventThread thread : node.threads()) {
+            thread.execute(task);
+            count++;
+        }
+        if (!arrived.tryAcquire(count, Await.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException("an event thread does not run its tasks");
+        }
+        return count;
+    }
+
+    private long handOvers() {
+        long sum = 0;
+        for (CountingEnvironment node : environments) {
+            sum += node.handOvers();
+        }
+        return sum;
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(Node::close);
+    }
+}
