@@ -67,6 +67,13 @@ class ScriptCommandsTest {
     private final SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
 
     @Test
+    void scriptsOfTheSameLengthAreToldApart() {
+        for (long number : new long[] {1, 1, 2, 1}) {
+            assertEquals(new Result.Int(number), node.send("EVAL", "return " + number, 0));
+        }
+    }
+
+    @Test
     void flagsDecideWhetherAScriptRunsWhenMemoryIsFull() {
         Result full = new Result.Error("OOM command not allowed when used memory > 'maxmemory'.");
         node.send("SET", "a", 1);

@@ -137,7 +137,7 @@ final class JsonEncoder {
             }
             int type = stack.type(-2);
             if (type == LuaStack.STRING) {
-                string(stack.view(-2));
+                string(stack.viewKey());
             } else if (type == LuaStack.NUMBER) {
                 out.add('"');
                 number(stack.number(-2));

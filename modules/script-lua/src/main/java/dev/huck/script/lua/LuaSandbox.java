@@ -48,7 +48,7 @@ final class LuaSandbox {
     LuaSandbox(AbstractLua main) {
         this.main = main;
         lua = main.getLuaNatives();
-        stack = new LuaStack(main);
+        stack = new LuaStack(main, true);
         callbacks = new SandboxCallbacks(stack, budget);
         results = new ScriptResultReader(stack, budget);
         for (String library : List.of("string", "table", "math", "coroutine", "os", "debug")) {

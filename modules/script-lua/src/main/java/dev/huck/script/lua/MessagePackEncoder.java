@@ -128,7 +128,7 @@ final class MessagePackEncoder {
         while (lua.lua_next(stack.state, -2) != 0) {
             int type = stack.type(-2);
             if (type == LuaStack.STRING) {
-                string(stack.view(-2));
+                string(stack.viewKey());
             } else {
                 lua.lua_pushvalue(stack.state, -2);
                 if (type == LuaStack.POINTER) {

@@ -59,12 +59,34 @@ final class NumberFormats {
         BigDecimal rounded = withFewDigits(value, SAFE_DIGITS);
         if (rounded != null) {
             return rounded;
+        } else if (Math.abs(value) >= 0.01 && Math.abs(value) < 1e14) {
+            return value < 0 ? withManyDigits(-value).negate() : withManyDigits(value);
         }
         BigDecimal exact = new BigDecimal(value);
         for (int digits = Math.abs(value) < Double.MIN_NORMAL ? 1 : SAFE_DIGITS; ; digits++) {
             rounded = exact.round(new MathContext(digits, RoundingMode.HALF_EVEN));
             if (digits == MAX_DIGITS || Double.parseDouble(rounded.toString()) == value) {
                 return rounded;
+            }
+        }
+    }
+
+    /** Rounds a fraction from 0.01 to 1e14 to the first of 15, 16 and 17 digits that identify it, within a long. */
+    private static BigDecimal withManyDigits(double value) {
+        int fractionBits = 52 - Math.getExponent(value);
+        long one = 1L << fractionBits;
+        long rest = (long) (value * (double) one);
+        long digits = rest >> fractionBits;
+        long ulp = 1;
+        for (int scale = 1; ; scale++) {
+            rest = 10 * (rest & (one - 1));
+            ulp *= 10;
+            digits = 10 * digits + (rest >> fractionBits);
+            long below = rest & (one - 1);
+            boolean isIdentified = 2 * Math.min(below, one - below) < ulp;
+            if (digits >= (long) POWERS_OF_TEN[(isIdentified ? SAFE_DIGITS : MAX_DIGITS) - 1]) {
+                boolean roundsUp = 2 * below + (digits & 1) > one; // A tie goes to the even digit.
+                return BigDecimal.valueOf(roundsUp ? digits + 1 : digits, scale);
             }
         }
     }

@@ -67,7 +67,7 @@ final class ScriptCommandReader {
             throw new CommandException("ERR Lua redis lib command arguments must be strings or integers");
         }
         String text = NumberFormats.argument(stack.number(index));
-        stack.lua.luaJ_pushstring(stack.state, text);
+        stack.push(text);
         stack.lua.lua_replace(stack.state, index);
         return text.length();
     }

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +165,41 @@ class LuaEngineTest extends LuaEngineTestBase {
     @CsvSource({"0.1, 0.1", "1e15, 1000000000000000", "1e100, 1e+100", "0.30000000000000004, 0.30000000000000004"})
     void numberArgumentHasTheFewestDigitsThatIdentifyIt(double number, String text) {
         assertEquals(text, NumberFormats.argument(number));
+    }
+
+    @Test
+    void fractionIsRoundedAsByExactArithmetic() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 20_000; i++) {
+            // Every other fraction has only six bits, so that the rounding meets ties.
+            double scaled = random.nextDouble(-1, 1) * Math.pow(10, random.nextInt(-1, 16));
+            double number = i % 2 == 0 ? scaled : Math.rint(scaled * 64) / 64;
+            BigDecimal expected;
+            int digits = 15;
+            do {
+                expected = new BigDecimal(number).round(new MathContext(digits++, RoundingMode.HALF_EVEN));
+            } while (Double.parseDouble(expected.toString()) != number);
+            assertEquals(0, expected.compareTo(new BigDecimal(NumberFormats.argument(number))), "for " + number);
+        }
+    }
+
+    @Test
+    void recurringStringsKeepTheirBytesWhileTheyReplaceEachOtherInTheCache() throws IOException {
+        String script =
+                """
+                local function work(from)
+                  for i = from, from + 700 do
+                    for _, key in ipairs({'k' .. i, 'Aa', 'BB', 'k\\200' .. i, 'k' .. i - 600}) do
+                      for _ = 1, 5 do
+                        local value = cmsgpack.unpack(cmsgpack.pack({[key] = i}))[key]
+                        if value ~= i then return key end
+                      end
+                    end
+                  end
+                  return 'same'
+                end
+                return work(0) .. ' ' .. coroutine.wrap(work)(300)""";
+        assertEquals("same same", run(script));
     }
 
     @Test

@@ -103,6 +103,16 @@ class ScriptDeterminismTest extends LuaEngineTestBase {
         assertEquals(1_485_232_228L, digest.getValue());
     }
 
+    @Test
+    void revisionTwoGivesTheResultsAndStepCountsOfItsRelease() throws IOException {
+        RandomGenerator random = new SplittableRandom(2);
+        CRC32 digest = new CRC32();
+        for (int i = 0; i < 12; i++) {
+            digest.update(outcome(engine, script(random, 16_360)).getBytes(StandardCharsets.UTF_8));
+        }
+        assertEquals(1_487_670_233L, digest.getValue());
+    }
+
     /**
      * Builds a random script. Much of its work runs on a nearly full stack, so that the sandbox's own code fails
      * halfway.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +25,27 @@ public final class ReplicatedScriptCache {
     /** The maximum number of cached scripts that were only sent with {@code EVAL}. */
     private static final int MAX_EVAL_SCRIPTS = 500;
 
+    private static final int MAX_RECENT_BYTES = 16 << 10;
+
     private final Map<String, Script> loaded = new LinkedHashMap<>();
     /** The scripts that were only sent with {@code EVAL}, least recently used first. */
     private final Map<String, Script> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Recent short scripts of {@code EVAL}, by their length. Not replicated: it only saves computing their names. */
+    private final @Nullable Script[] recent = new Script[64];
+
+    /** Returns a script with its name. */
+    Script named(byte[] source) {
+        int slot = source.length % recent.length;
+        Script script = recent[slot];
+        if (script == null || !Arrays.equals(script.source(), source)) {
+            script = new Script(name(source), source);
+            if (source.length <= MAX_RECENT_BYTES) {
+                recent[slot] = script;
+            }
+        }
+        return script;
+    }
 
     /** Returns the name of a script, which is the SHA-1 digest of its source code. */
     public static String name(byte[] source) {

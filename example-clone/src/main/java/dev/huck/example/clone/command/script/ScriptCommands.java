@@ -195,8 +195,7 @@ public final class ScriptCommands {
                 throw new CommandException(NO_SCRIPT);
             }
         } else {
-            byte[] source = command.bytes(0);
-            script = new Script(ReplicatedScriptCache.name(source), source);
+            script = cache.named(command.bytes(0));
         }
         ScriptShebang header = ScriptShebang.of(script.source());
         Script code = new Script(script.name(), header.code());

@@ -31,26 +31,41 @@ public final class LuaStack {
     /** The name of the global table that the sandbox's files share. Scripts cannot see it. */
     public static final String SANDBOX = "sandbox";
 
+    private final int registry;
     private final LuaBinaryStringPusher binaryStrings;
+    private final @Nullable LuaStringCache shortStrings;
 
-    /** Creates the stack of a Lua state's main thread. */
-    public LuaStack(Lua main) {
+    /**
+     * Creates the stack of a Lua state's main thread.
+     *
+     * @param cachesStrings whether recurring short strings may stay in the Lua state between scripts
+     */
+    public LuaStack(Lua main, boolean cachesStrings) {
         this(
                 main.getLuaNatives(),
                 main.getPointer(),
-                new LuaBinaryStringPusher(main.getLuaNatives(), main.getPointer()));
+                main.getLuaNatives().getRegistryIndex(),
+                new LuaBinaryStringPusher(main.getLuaNatives(), main.getPointer()),
+                cachesStrings ? new LuaStringCache(main.getLuaNatives(), main.getPointer()) : null);
     }
 
-    private LuaStack(LuaNatives lua, long state, LuaBinaryStringPusher binaryStrings) {
+    private LuaStack(
+            LuaNatives lua,
+            long state,
+            int registry,
+            LuaBinaryStringPusher binaryStrings,
+            @Nullable LuaStringCache shortStrings) {
         this.lua = lua;
         this.state = state;
+        this.registry = registry;
         this.binaryStrings = binaryStrings;
+        this.shortStrings = shortStrings;
     }
 
     /** Returns the stack of the coroutine that has called into Java. */
     public LuaStack of(Lua caller) {
         long pointer = caller.getPointer();
-        return pointer == state ? this : new LuaStack(lua, pointer, binaryStrings);
+        return pointer == state ? this : new LuaStack(lua, pointer, registry, binaryStrings, shortStrings);
     }
 
     /** Grows the stack for more values than the 20 that always fit. */
@@ -104,16 +119,16 @@ public final class LuaStack {
 
     /** Pops a value, and returns a registry reference to it. */
     public int createReference() {
-        return lua.luaL_ref(state, lua.getRegistryIndex());
+        return lua.luaL_ref(state, registry);
     }
 
     /** Pushes the value of a registry reference. */
     public void get(int reference) {
-        lua.luaJ_rawgeti(state, lua.getRegistryIndex(), reference);
+        lua.luaJ_rawgeti(state, registry, reference);
     }
 
     public void releaseReference(int reference) {
-        lua.luaL_unref(state, lua.getRegistryIndex(), reference);
+        lua.luaL_unref(state, registry, reference);
     }
 
     public int top() {
@@ -138,6 +153,11 @@ public final class LuaStack {
      */
     public ByteBuffer view(int index) {
         return (ByteBuffer) lua.luaJ_todirectbuffer(state, index);
+    }
+
+    /** Like {@link #view}, for the string that {@code lua_next} has pushed as a key. Faster if the key recurs. */
+    public ByteBuffer viewKey() {
+        return shortStrings == null ? view(-2) : shortStrings.key(this);
     }
 
     public byte[] bytes(int index) {
@@ -165,7 +185,9 @@ public final class LuaStack {
         if (!isPlain(bytes, offset, length)) {
             return binaryStrings.push(this, bytes, offset, length);
         }
-        lua.luaJ_pushstring(state, new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+        if (shortStrings == null || !shortStrings.push(state, bytes, offset, length)) {
+            lua.luaJ_pushstring(state, new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+        }
         return true;
     }
 
@@ -174,7 +196,7 @@ public final class LuaStack {
     }
 
     /** Whether the bytes are non-zero ASCII, which JNI passes unchanged as text. */
-    private static boolean isPlain(byte[] bytes, int offset, int length) {
+    static boolean isPlain(byte[] bytes, int offset, int length) {
         for (int i = offset; i < offset + length; i++) {
             if (bytes[i] <= 0) {
                 return false;

@@ -150,7 +150,7 @@ public final class ReplyToLuaConverter implements Reply {
 
     private void wrapped(String field, String text) {
         stack.lua.lua_createtable(stack.state, 0, 1);
-        stack.lua.luaJ_pushstring(stack.state, field);
+        stack.push(field);
         stack.push(text);
         stack.lua.lua_rawset(stack.state, -3);
         add();

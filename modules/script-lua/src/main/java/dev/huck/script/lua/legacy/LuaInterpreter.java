@@ -58,7 +58,7 @@ final class LuaInterpreter {
     LuaInterpreter(AbstractLua main) {
         this.main = main;
         this.lua = main.getLuaNatives();
-        this.stack = new LuaStack(main);
+        this.stack = new LuaStack(main, false);
         this.calls = new LuaSandboxCallbacks(stack);
         for (String library : List.of("string", "table", "math", "coroutine", "os", "debug")) {
             lua.luaJ_openlib(stack.state, library);
