@@ -192,6 +192,22 @@ class ShardsTest {
     }
 
     @Test
+    void infoCountsABlockedClientOnce() throws Exception {
+        RespTestClient shard = connect(1);
+        assertEquals("OK", shard.call("RAFT", "GROUP", "USE", "shard-2"));
+        local.send("BLPOP", "a", 0);
+        Await.until(
+                "the client blocks in its shard", () -> blockedClients(shard).equals("1"));
+        assertEquals("1", blockedClients(connect(1)));
+        assertEquals(1L, relayed.call("RPUSH", "a", "job"));
+        assertEquals(List.of("a", "job"), local.receive());
+    }
+
+    private static String blockedClients(RespTestClient client) throws IOException {
+        return String.valueOf(client.call("INFO", "clients")).replaceAll("(?s).*\nblocked_clients:(\\d+).*", "$1");
+    }
+
+    @Test
     void sessionRunsACommandOnceInEveryShard() throws IOException {
         Object id = relayed.call("RAFT", "SESSION", "OPEN");
         String[] commands = {

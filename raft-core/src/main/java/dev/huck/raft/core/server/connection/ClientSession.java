@@ -437,6 +437,11 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
     }
 
     @Override
+    public boolean isBlockedInGroup() {
+        return home.isBlocked();
+    }
+
+    @Override
     public boolean listens() {
         return channels.listens();
     }

@@ -21,8 +21,8 @@ public final class ConnectionRegistry {
 
     /** The view that the registry has of one client. */
     interface RegisteredClient {
-        /** Whether the client's oldest command is blocked. Thread-safe. */
-        boolean isBlocked();
+        /** Whether a command of the client is blocked in this group; other groups count their own. Thread-safe. */
+        boolean isBlockedInGroup();
 
         /** Returns the client's subscriptions and transaction. Thread-safe. */
         SessionDetails details();
@@ -62,11 +62,11 @@ public final class ConnectionRegistry {
         return aclClients.stream().map(RegisteredClient::details).toList();
     }
 
-    /** Returns the number of blocked clients. */
+    /** Returns the number of clients that are blocked in this group. */
     public long blockedCount() {
         return Stream.concat(aclClients.stream(), inProcess.values().stream())
                 .distinct()
-                .filter(RegisteredClient::isBlocked)
+                .filter(RegisteredClient::isBlockedInGroup)
                 .count();
     }
 

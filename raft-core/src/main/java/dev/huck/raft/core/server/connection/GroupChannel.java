@@ -517,6 +517,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     }
 
     @Override
+    public boolean isBlockedInGroup() {
+        return isBlocked();
+    }
+
+    @Override
     public CompletionStage<Boolean> unblock(boolean withError) {
         CommandPosition waiting = replies.blockedCommandAnywhere();
         return waiting == null
