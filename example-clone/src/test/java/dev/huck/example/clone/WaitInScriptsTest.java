@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Result;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the clone reports and replies before and after the command version that adds {@code WAITAOF}. */
@@ -23,6 +24,19 @@ class WaitInScriptsTest {
         assertTrue(eval("return redis.acl_check_cmd('WAITAOF', 0, 0, 0)").contains("Invalid command"));
         assertTrue(eval("return redis.acl_check_cmd('CLUSTER', 'MYSHARDID')").contains("Invalid command"));
         assertTrue(eval("return redis.acl_check_cmd('LATENCY', 'HISTOGRAM')").contains("Invalid command"));
+    }
+
+    @Test
+    void commandsOfGroupsAreUnknownToTheAclCheckOfTheEarlierVersion() {
+        List<String> scripts = Stream.of(
+                        "'SHARED-STATE'",
+                        "'RAFT', 'GROUP', 'LIST'",
+                        "'RAFT', 'SESSION', 'SKIP'",
+                        "'RAFT', 'SESSION', 'SHARE'")
+                .map(words -> "return redis.acl_check_cmd(" + words + ")")
+                .toList();
+        node.version(3);
+        scripts.forEach(script -> assertTrue(eval(script).contains("Invalid command"), script));
     }
 
     @Test

@@ -130,9 +130,21 @@ public final class Redis74Syntax {
 
     /** Whether the earlier releases had no description of the command, so that their ACL checks did not know it. */
     public static boolean isUnknownToAcl(Command command) {
-        return (isNewCommand(command) && !command.name().equals("wait"))
-                || (command.name().equals("cluster") && command.count() > 0 && command.is(0, "myshardid"))
-                || (command.name().equals("latency") && command.count() > 0 && command.is(0, "histogram"));
+        return switch (command.name()) {
+            case "wait" -> false;
+            case "shared-state" -> true;
+            case "cluster" -> hasWord(command, 0, "myshardid");
+            case "latency" -> hasWord(command, 0, "histogram");
+            case "raft" ->
+                hasWord(command, 0, "group")
+                        || (hasWord(command, 0, "session")
+                                && (hasWord(command, 1, "skip") || hasWord(command, 1, "share")));
+            default -> isNewCommand(command);
+        };
+    }
+
+    private static boolean hasWord(Command command, int at, String word) {
+        return at < command.count() && command.is(at, word);
     }
 
     /** Whether the node had the command before, but scripts and transactions did not. */
