@@ -1,13 +1,11 @@
 package dev.huck.bench.peers;
 
 import io.aeron.archive.Archive;
-import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import java.io.File;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
     static final String IDLE = "idle";
     static final String THREADING = "threading";
-    static final AeronIdleStrategy DEFAULT_IDLE = AeronIdleStrategy.BACKOFF;
-    static final ThreadingMode DEFAULT_THREADING = ThreadingMode.SHARED;
+    static final AeronIdleStrategy DEFAULT_IDLE = AeronIdleStrategy.YIELD;
+    static final AeronThreadingMode DEFAULT_THREADING = AeronThreadingMode.SHARED;
 
     /** A member's endpoints: for clients, for consensus, for the log, for catching up, and for its archive. */
     static final int ENDPOINTS = 5;
@@ -54,7 +52,7 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
         idle = choice(config, IDLE, DEFAULT_IDLE);
         driverFolder = config.sharedMemoryFolder().toString();
         service = new AeronCounterService(config.number(), sum);
-        ThreadingMode threading = choice(config, THREADING, DEFAULT_THREADING);
+        AeronThreadingMode threading = choice(config, THREADING, DEFAULT_THREADING);
         File clusterFolder = config.folder().resolve("cluster").toFile();
         ClusteredMediaDriver.launch(driver(threading), archive(threading), consensusModule(clusterFolder));
         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
@@ -72,10 +70,10 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
                 config.setup().setting(name, fallback.name()).toUpperCase(Locale.ROOT));
     }
 
-    private MediaDriver.Context driver(ThreadingMode threading) {
+    private MediaDriver.Context driver(AeronThreadingMode threading) {
         return new MediaDriver.Context()
                 .aeronDirectoryName(driverFolder)
-                .threadingMode(threading)
+                .threadingMode(threading.ofDriver())
                 .conductorIdleStrategy(idle.create())
                 .senderIdleStrategy(idle.create())
                 .receiverIdleStrategy(idle.create())
@@ -90,16 +88,12 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
                 .errorHandler(PRINT_ERROR);
     }
 
-    /** With the mode {@code INVOKER}, the archive's thread also does the driver's work. */
-    private Archive.Context archive(ThreadingMode threading) {
+    private Archive.Context archive(AeronThreadingMode threading) {
         return new Archive.Context()
                 .archiveDir(config.folder().resolve("archive").toFile())
                 .fileSyncLevel(FILE_SYNC_LEVEL)
                 .catalogFileSyncLevel(FILE_SYNC_LEVEL)
-                .threadingMode(
-                        threading == ThreadingMode.DEDICATED
-                                ? ArchiveThreadingMode.DEDICATED
-                                : ArchiveThreadingMode.SHARED)
+                .threadingMode(threading.ofArchive())
                 .idleStrategySupplier(idle::create)
                 .recorderIdleStrategySupplier(idle::create)
                 .replayerIdleStrategySupplier(idle::create)

@@ -1,6 +1,5 @@
 package dev.huck.bench.peers;
 
-import io.aeron.driver.ThreadingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,9 +19,8 @@ final class LibraryTuningOptions {
             names = "--aeron-threading",
             paramLabel = "NAME",
             split = ",",
-            description =
-                    "Aeron's threading modes: dedicated, shared_network, shared, invoker (default: ${DEFAULT-VALUE})")
-    private List<ThreadingMode> threadingModes = List.of(BenchmarkedAeronNode.DEFAULT_THREADING);
+            description = "Aeron's threading modes: dedicated, shared_network, shared (default: ${DEFAULT-VALUE})")
+    private List<AeronThreadingMode> threadingModes = List.of(BenchmarkedAeronNode.DEFAULT_THREADING);
 
     @Option(
             names = "--sofajraft-batch",
