@@ -15,7 +15,9 @@ import java.nio.file.StandardOpenOption;
  */
 final class ChronicleActiveSegmentFile implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
-    private static final byte[] ZEROS = new byte[CHUNK_BYTES];
+
+    // Linux may cache each write as one page of that size, and syncs a mapped page as a whole.
+    private static final byte[] ZEROS = new byte[32 << 10];
 
     // Extra space for the index pages that Chronicle may write beside a record.
     private static final int INDEX_PAGE_RESERVE_BYTES = 256 << 10;
@@ -49,7 +51,9 @@ final class ChronicleActiveSegmentFile implements Closeable {
         allocatedBytes = Math.max(allocatedBytes, end);
         while (allocatedBytes < end + bytes + INDEX_PAGE_RESERVE_BYTES) {
             file.seek(allocatedBytes);
-            file.write(ZEROS);
+            for (int written = 0; written < CHUNK_BYTES; written += ZEROS.length) {
+                file.write(ZEROS);
+            }
             allocatedBytes += CHUNK_BYTES;
             disk.afterWrite();
         }
