@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -14,6 +15,7 @@ public final class Command {
     private final byte[] bytes;
     private final int[] bounds;
     private final String name;
+    private final int encodedLength;
 
     /**
      * Creates a command backed by an array, which must not be modified afterwards.
@@ -22,6 +24,19 @@ public final class Command {
      * @param bounds start (inclusive) and end (exclusive) of each element, the name first
      */
     public Command(byte[] bytes, int[] bounds) {
+        this(bytes, bounds, checkedLength(bytes, bounds));
+    }
+
+    private Command(byte[] bytes, int[] bounds, int encodedLength) {
+        this.bytes = bytes;
+        this.bounds = bounds;
+        this.name = CommandNameCache.lowerCase(bytes, bounds[0], bounds[1]);
+        this.encodedLength = encodedLength;
+    }
+
+    /** Checks the bounds, and returns the command's encoded length. */
+    private static int checkedLength(byte[] bytes, int[] bounds) {
+        int length = Integer.BYTES;
         if (bounds.length < 2 || bounds.length % 2 != 0) {
             throw new IllegalArgumentException("a command needs a name: " + bounds.length + " bounds");
         }
@@ -29,10 +44,9 @@ public final class Command {
             if (bounds[i] < 0 || bounds[i] > bounds[i + 1] || bounds[i + 1] > bytes.length) {
                 throw new IllegalArgumentException("element " + i / 2 + " is outside the array");
             }
+            length += Integer.BYTES + bounds[i + 1] - bounds[i];
         }
-        this.bytes = bytes;
-        this.bounds = bounds;
-        this.name = CommandNameCache.lowerCase(bytes, bounds[0], bounds[1]);
+        return length;
     }
 
     /**
@@ -109,7 +123,7 @@ public final class Command {
      * @return a read-only buffer
      */
     public ByteBuffer buffer(int argument) {
-        return ByteBuffer.wrap(bytes, start(argument), length(argument)).slice().asReadOnlyBuffer();
+        return ByteBuffer.wrap(bytes).slice(start(argument), length(argument)).asReadOnlyBuffer();
     }
 
     /**
@@ -214,11 +228,7 @@ public final class Command {
      * @return the length in bytes
      */
     public int encodedLength() {
-        int length = 4;
-        for (int i = 0; i < bounds.length; i += 2) {
-            length += 4 + bounds[i + 1] - bounds[i];
-        }
-        return length;
+        return encodedLength;
     }
 
     /**
@@ -228,11 +238,39 @@ public final class Command {
      * @param out must have at least {@link #encodedLength} bytes remaining
      */
     public void encode(ByteBuffer out) {
+        if (out.hasArray() && out.remaining() >= encodedLength && out.order() == ByteOrder.BIG_ENDIAN) {
+            encode(out.array(), out.arrayOffset() + out.position());
+            out.position(out.position() + encodedLength);
+            return;
+        }
         out.putInt(bounds.length / 2);
         for (int i = 0; i < bounds.length; i += 2) {
             int length = bounds[i + 1] - bounds[i];
             out.putInt(length).put(bytes, bounds[i], length);
         }
+    }
+
+    /** Array accesses are far cheaper than a buffer's methods until the JIT compiler has optimized those. */
+    private void encode(byte[] out, int offset) {
+        putInt(out, offset, bounds.length / 2);
+        int at = offset + Integer.BYTES;
+        for (int i = 0; i < bounds.length; i += 2) {
+            int length = bounds[i + 1] - bounds[i];
+            putInt(out, at, length);
+            System.arraycopy(bytes, bounds[i], out, at + Integer.BYTES, length);
+            at += Integer.BYTES + length;
+        }
+    }
+
+    private static void putInt(byte[] out, int at, int value) {
+        out[at] = (byte) (value >>> 24);
+        out[at + 1] = (byte) (value >>> 16);
+        out[at + 2] = (byte) (value >>> 8);
+        out[at + 3] = (byte) value;
+    }
+
+    private static int getInt(byte[] in, int at) {
+        return in[at] << 24 | (in[at + 1] & 0xff) << 16 | (in[at + 2] & 0xff) << 8 | (in[at + 3] & 0xff);
     }
 
     /**
@@ -247,22 +285,28 @@ public final class Command {
         if (in.remaining() < 4) {
             throw new IllegalArgumentException("truncated command: no element count");
         }
-        int elements = in.getInt();
-        if (elements < 1 || elements > in.remaining() / 4) {
+        byte[] array = in.array();
+        int start = in.arrayOffset() + in.position();
+        int end = start + in.remaining();
+        int elements = getInt(array, start);
+        int at = start + Integer.BYTES;
+        if (elements < 1 || elements > (end - at) / 4) {
             throw new IllegalArgumentException(
-                    "invalid command: " + elements + " elements in " + in.remaining() + " bytes");
+                    "invalid command: " + elements + " elements in " + (end - at) + " bytes");
         }
         int[] bounds = new int[2 * elements];
         for (int i = 0; i < bounds.length; i += 2) {
-            int length = in.remaining() < 4 ? -1 : in.getInt();
-            if (length < 0 || length > in.remaining()) {
+            int length = end - at < 4 ? -1 : getInt(array, at);
+            at += Integer.BYTES;
+            if (length < 0 || length > end - at) {
                 throw new IllegalArgumentException("truncated command: element " + i / 2);
             }
-            bounds[i] = in.arrayOffset() + in.position();
-            bounds[i + 1] = bounds[i] + length;
-            in.position(in.position() + length);
+            bounds[i] = at;
+            at += length;
+            bounds[i + 1] = at;
         }
-        return new Command(in.array(), bounds);
+        in.position(in.position() + at - start);
+        return new Command(array, bounds, at - start);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.huck.transport.redcon.peer;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /** A frame that is being sent to a peer. It shares the sender's arrays; only the chunk to be written next is copied. */
@@ -30,8 +31,9 @@ public final class OutboundFrame {
 
     /** Like {@link #of(List)}, for a group other than the default group. */
     public static OutboundFrame of(long group, List<ByteBuffer> parts) {
-        return new OutboundFrame(
-                group, parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
+        ByteBuffer[] duplicates = new ByteBuffer[parts.size()];
+        Arrays.setAll(duplicates, i -> parts.get(i).duplicate());
+        return new OutboundFrame(group, duplicates);
     }
 
     /** The id of the group that sends this frame; 0 for the default group. */

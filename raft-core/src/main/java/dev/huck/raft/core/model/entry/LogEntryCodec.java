@@ -104,46 +104,45 @@ public final class LogEntryCodec {
      */
     public static byte[] commands(
             long stamp, long seed, List<Command> commands, List<? extends @Nullable CommandOrigin> origins) {
-        // Few entries have a command with a session tag, so the array of tags is only allocated when needed.
-        @Nullable SessionTag @Nullable [] tags = null;
-        int length = HEADER + 4;
-        for (CommandOrigin origin : origins) {
-            length += origin == null ? 0 : 1 + CommandOrigin.BYTES;
-        }
-        for (int i = 0; i < commands.size(); i++) {
-            Command command = commands.get(i);
-            SessionTag tag = SessionTag.of(command);
-            if (tag == null) {
-                length += 1 + command.encodedLength();
-            } else {
-                tags = tags == null ? new SessionTag[commands.size()] : tags;
-                tags[i] = tag;
-                length += 1 + SessionTag.BYTES + SessionTag.carried(command).encodedLength();
-            }
-        }
-        ByteBuffer out = ByteBuffer.allocate(length);
+        ByteBuffer out = ByteBuffer.allocate(HEADER + 4 + originsLength(origins) + commandsLength(commands));
         out.put(COMMANDS).putLong(stamp).putLong(seed).putInt(commands.size());
         for (int i = 0; i < commands.size(); i++) {
-            Command command = commands.get(i);
-            SessionTag tag = tags == null ? null : tags[i];
-            CommandOrigin origin = origins.isEmpty() ? null : origins.get(i);
-            if (origin != null) {
-                out.put(EntryCommandReader.FORWARDED);
-                origin.encode(out);
-            }
-            if (tag == null) {
-                out.put(
-                        command.name().equals(SessionTag.ENGINE)
-                                ? EntryCommandReader.ENGINE
-                                : EntryCommandReader.PLAIN);
-                command.encode(out);
-            } else {
-                out.put(EntryCommandReader.TAGGED);
-                tag.encode(out);
-                SessionTag.carried(command).encode(out);
-            }
+            encode(commands.get(i), origins.isEmpty() ? null : origins.get(i), out);
         }
         return out.array();
+    }
+
+    private static int originsLength(List<? extends @Nullable CommandOrigin> origins) {
+        int length = 0;
+        for (int i = 0; i < origins.size(); i++) {
+            length += origins.get(i) == null ? 0 : 1 + CommandOrigin.BYTES;
+        }
+        return length;
+    }
+
+    private static int commandsLength(List<Command> commands) {
+        int length = 0;
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            length += SessionTag.of(command) == null
+                    ? 1 + command.encodedLength()
+                    : 1 + SessionTag.BYTES + SessionTag.carried(command).encodedLength();
+        }
+        return length;
+    }
+
+    private static void encode(Command command, @Nullable CommandOrigin origin, ByteBuffer out) {
+        if (origin != null) {
+            origin.encode(out.put(EntryCommandReader.FORWARDED));
+        }
+        SessionTag tag = SessionTag.of(command);
+        if (tag == null) {
+            boolean isEngine = command.name().equals(SessionTag.ENGINE);
+            command.encode(out.put(isEngine ? EntryCommandReader.ENGINE : EntryCommandReader.PLAIN));
+        } else {
+            tag.encode(out.put(EntryCommandReader.TAGGED));
+            SessionTag.carried(command).encode(out);
+        }
     }
 
     /**

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerFrameWriter {
     /** Values of this many bytes or more are not copied. */
-    static final int ZERO_COPY_BYTES = 1 << 20;
+    static final int ZERO_COPY_BYTES = 4 << 10;
 
     private final @Nullable ByteBuffer out;
     private final List<ByteBuffer> parts = new ArrayList<>(1);
