@@ -19,7 +19,7 @@ public final class ReplyResultCollector implements ReplySink {
     private final List<Object> written = new ArrayList<>();
 
     /** For each item, the total bytes up to and including it. */
-    private final List<Integer> bytes = new ArrayList<>();
+    private int[] bytes = new int[1];
 
     private int at;
 
@@ -33,7 +33,7 @@ public final class ReplyResultCollector implements ReplySink {
      * @return complete replies, in order
      */
     public List<Answer> take() {
-        List<Answer> results = new ArrayList<>();
+        List<Answer> results = new ArrayList<>(written.size());
         at = 0;
         while (at < written.size()) {
             boolean failure = written.get(at) instanceof StateMachineError;
@@ -41,7 +41,6 @@ public final class ReplyResultCollector implements ReplySink {
             results.add(failure ? new Answer(answer.result(), Answer.Outcome.ANSWERED) : answer);
         }
         written.clear();
-        bytes.clear();
         return results;
     }
 
@@ -130,19 +129,21 @@ public final class ReplyResultCollector implements ReplySink {
      * gigabytes.
      */
     private void add(Object item, int length) {
-        bytes.add((int) Math.min(Integer.MAX_VALUE, (long) mark() + BYTES_PER_ITEM + length));
+        if (written.size() == bytes.length) {
+            bytes = Arrays.copyOf(bytes, 2 * bytes.length);
+        }
+        bytes[written.size()] = (int) Math.min(Integer.MAX_VALUE, (long) mark() + BYTES_PER_ITEM + length);
         written.add(item);
     }
 
     @Override
     public int mark() {
-        return bytes.isEmpty() ? 0 : bytes.get(bytes.size() - 1);
+        return written.isEmpty() ? 0 : bytes[written.size() - 1];
     }
 
     @Override
     public void rewind(int mark) {
         while (mark() > mark) {
-            bytes.remove(bytes.size() - 1);
             written.remove(written.size() - 1);
         }
     }

@@ -39,12 +39,12 @@ public final class CallTally {
         return nanos / 1_000;
     }
 
-    void addLatency(long latencyNanos) {
+    void addLatency(long latencyNanos, int times) {
         long length = Math.max(0, latencyNanos);
-        nanos += length;
+        nanos += length * times;
         long micros = length / 1_000;
         int shift = Math.max(0, Long.SIZE - 1 - Long.numberOfLeadingZeros(micros) - SUB_BUCKET_BITS);
-        buckets[Math.min(BUCKETS - 1, shift * SUB_BUCKETS + (int) (micros >> shift))]++;
+        buckets[Math.min(BUCKETS - 1, shift * SUB_BUCKETS + (int) (micros >> shift))] += times;
     }
 
     private static long upperBoundMicros(int bucket) {

@@ -48,16 +48,16 @@ public final class CommandCallCounter {
         return count(machineThread, error);
     }
 
-    /** Records the latency of an executed call. */
-    public void addLatency(long nanos) {
-        machineThread.addLatency(nanos);
+    /** Records the latency of a number of executed calls. */
+    public void addLatency(long nanos, int times) {
+        machineThread.addLatency(nanos, times);
     }
 
     /** Counts a call that a connection's thread has answered. Thread-safe. */
     public void countOnConnectionThread(long nanos, @Nullable String error) {
         synchronized (connectionThreads) {
             if (count(connectionThreads, error)) {
-                connectionThreads.addLatency(nanos);
+                connectionThreads.addLatency(nanos, 1);
             }
         }
     }

@@ -29,14 +29,19 @@ public final class LatencyHistogram {
 
     /** Counts a duration. Must always be called by the same thread. */
     public void add(long nanos) {
+        add(nanos, 1);
+    }
+
+    /** Counts a duration several times. Must always be called by the same thread. */
+    public void add(long nanos, int times) {
         long length = Math.max(0, nanos);
         int bucket = Math.max(0, exponent - Long.numberOfLeadingZeros(length));
         if (length > first << bucket) {
             bucket++; // the duration and the bucket's limit have the same highest bit
         }
         int last = cells.length() - 2;
-        increase(Math.min(bucket, last), 1);
-        increase(last + 1, length);
+        increase(Math.min(bucket, last), times);
+        increase(last + 1, length * times);
     }
 
     /** Adds the durations of a histogram with the same buckets. Counts as adding, so the same thread must call it. */

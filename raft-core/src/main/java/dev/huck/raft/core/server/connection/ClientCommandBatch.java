@@ -89,7 +89,7 @@ final class ClientCommandBatch {
         if (last == null) {
             first = operation;
         } else {
-            last.next = operation;
+            last.linkTo(operation);
         }
         last = operation;
         operation.readsBefore = allReads;

@@ -238,7 +238,7 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
 
     @Override
     public @Nullable String refusal(Command command) {
-        return resolver.resolve(command, principal, () -> collects(command)).refusal();
+        return resolver.resolve(command, principal, this::collects).refusal();
     }
 
     /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */

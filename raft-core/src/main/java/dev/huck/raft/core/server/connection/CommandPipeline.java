@@ -38,6 +38,9 @@ final class CommandPipeline {
     /** Error messages up to this length are covered by an operation's fixed memory overhead. */
     private static final int MAX_UNCHARGED_ERROR_LENGTH = 100;
 
+    /** A batch is usually as long as the previous one. An idle connection keeps a list of at most this capacity. */
+    private static final int MAX_PRESIZED_OPERATIONS = 64;
+
     private static final String BUSY =
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
 
@@ -247,13 +250,13 @@ final class CommandPipeline {
         if (from == null) {
             return;
         }
-        List<QueuedClientCommand> toReplicator = forReplicator;
         if (from instanceof QueuedLocalCommand || from.consistency() == Consistency.LOW) {
             // All earlier operations may be answered already, and then no other event would trigger this operation.
             runner.wake(replies);
         }
-        if (!toReplicator.isEmpty()) {
-            forReplicator = new ArrayList<>();
+        if (!forReplicator.isEmpty()) {
+            List<QueuedClientCommand> toReplicator = forReplicator;
+            forReplicator = new ArrayList<>(Math.min(toReplicator.size(), MAX_PRESIZED_OPERATIONS));
             int order = replies.returned();
             boolean held = batchHoldsBack || replies.hasUndispatched();
             batchHoldsBack = false;
@@ -261,7 +264,9 @@ final class CommandPipeline {
                 replies.addUndispatched(toReplicator.size());
                 runner.dispatch(replies, toReplicator);
             } else {
-                toReplicator.forEach(operation -> operation.requeuedBefore = order);
+                for (int i = 0; i < toReplicator.size(); i++) {
+                    toReplicator.get(i).requeuedBefore = order;
+                }
                 replicator.submit(toReplicator);
             }
         }

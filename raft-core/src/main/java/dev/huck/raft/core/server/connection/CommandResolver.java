@@ -8,6 +8,7 @@ import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class CommandResolver {
      * @param user null for a client with all permissions
      * @param isInTransaction tells whether the command is part of a transaction; evaluated only if the command is denied
      */
-    ResolvedCommand resolve(Command command, @Nullable ConnectionPrincipal user, BooleanSupplier isInTransaction) {
+    ResolvedCommand resolve(Command command, @Nullable ConnectionPrincipal user, Predicate<Command> isInTransaction) {
         CommandLookup lookup = commands.lookUp(command);
         CommandSpec spec = specOf(command, lookup);
         boolean isLimited = user != null && !user.hasAllPermissions();
@@ -35,12 +36,14 @@ final class CommandResolver {
                 command,
                 lookup,
                 spec,
-                user != null && isLimited ? refusal(command, lookup, spec, user, isInTransaction) : null);
+                user != null && isLimited
+                        ? refusal(command, lookup, spec, user, () -> isInTransaction.test(command))
+                        : null);
     }
 
     /** Looks a command up without checking permissions. */
     ResolvedCommand lookUp(Command command) {
-        return resolve(command, null, () -> false);
+        return resolve(command, null, any -> false);
     }
 
     private @Nullable CommandSpec specOf(Command command, CommandLookup lookup) {

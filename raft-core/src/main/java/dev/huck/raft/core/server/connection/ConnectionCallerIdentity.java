@@ -209,7 +209,7 @@ public final class ConnectionCallerIdentity implements Caller {
         return user == null || user.hasAllPermissions()
                 ? null
                 : new CommandResolver(context)
-                        .resolve(command, user, () -> true)
+                        .resolve(command, user, any -> true)
                         .refusal();
     }
 

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     private final MachineCommandQueuer queuer;
     private final ClientCallObserver calls;
     private final boolean isExternal;
+    private final Predicate<Command> isInTransaction = this::collects;
 
     /**
      * Opens a channel.
@@ -121,7 +123,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Looks a command up, and checks the permissions of the client's user. */
     public ResolvedCommand resolve(Command command) {
-        return resolver.resolve(command, caller.principal(), () -> collects(command));
+        return resolver.resolve(command, caller.principal(), isInTransaction);
     }
 
     @Override

@@ -16,13 +16,15 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,17 +39,16 @@ public final class LocalClient implements InternalClient {
             refusal("UNKNOWN the client was closed before the answer; the command may take effect");
 
     private final ReentrantLock lock = new ReentrantLock();
-    /**
-     * The futures of the unanswered commands, in order. Guarded by its own monitor, because the state machine thread
-     * removes from it.
-     */
-    private final Queue<CompletableFuture<Answer>> pendingAnswers = new ArrayDeque<>();
-    /** The completions of replies that the sending thread has written. Guarded by the lock. */
-    private final List<Runnable> completions = new ArrayList<>();
+    /** The unanswered commands, in order. A thread that removes from this queue holds its monitor. */
+    private final Queue<PendingAnswer<?>> pendingAnswers = new ConcurrentLinkedQueue<>();
+
+    /** The answers that the sending thread has written, and completes without the lock. Guarded by the lock. */
+    private List<PendingAnswer<?>> answeredAtOnce = List.of();
 
     /** The submissions that wait until the node has started. Guarded by the lock. */
     private final List<Runnable> awaitingStartup = new ArrayList<>();
 
+    private final BooleanSupplier isOnNeededThread = this::isOnNeededThread;
     private final String remote;
     private final ClientSession session;
 
@@ -141,7 +142,7 @@ public final class LocalClient implements InternalClient {
 
     @Override
     public CompletionStage<Result> send(ReadOptions options, Command command) {
-        return ask(options, command).thenApply(Answer::result);
+        return submit(command, options, Answer::result);
     }
 
     private static Answer refusal(String message) {
@@ -166,22 +167,24 @@ public final class LocalClient implements InternalClient {
 
     @Override
     public CompletionStage<Answer> ask(Command command) {
-        return ask(ReadOptions.DEFAULT, command);
+        return submit(command, ReadOptions.DEFAULT, Function.identity());
     }
 
-    private CompletionStage<Answer> ask(ReadOptions options, Command command) {
-        return submit(() -> {
-            if (isProxy && command.name().equals("auth")) {
-                login(command);
-            } else if (isProxy && command.name().equals("select") && command.count() == 1) {
-                select(command);
-            } else if (isProxy && command.name().equals("reset")) {
-                session.reset();
-                session.reply(sink -> sink.simple("RESET"));
-            } else {
-                session.submit(command, options);
-            }
-        });
+    /** @param options null for an internal write */
+    private void run(Command command, @Nullable ReadOptions options) {
+        if (options == null) {
+            commands.write(command);
+        } else if (isProxy && command.name().equals("auth")) {
+            login(command);
+        } else if (isProxy && command.name().equals("select") && command.count() == 1) {
+            select(command);
+        } else if (isProxy && command.name().equals("reset")) {
+            session.reset();
+            session.reply(sink -> sink.simple("RESET"));
+        } else {
+            session.submit(command, options);
+        }
+        session.flush();
     }
 
     /** Handles {@code AUTH}, which the transport would handle for a network client. */
@@ -226,35 +229,49 @@ public final class LocalClient implements InternalClient {
 
     @Override
     public CompletionStage<Answer> write(Command command) {
-        return submit(() -> commands.write(command));
+        return submit(command, null, Function.identity());
     }
 
-    private CompletionStage<Answer> submit(Runnable task) {
-        CompletableFuture<Answer> answer = new DeadlockCheckedFuture<>(this::isOnNeededThread);
-        List<Runnable> now = new ArrayList<>();
+    private <T> CompletionStage<T> submit(Command command, @Nullable ReadOptions options, Function<Answer, T> convert) {
+        PendingAnswer<T> pending = new PendingAnswer<>(new DeadlockCheckedFuture<>(isOnNeededThread), convert);
+        List<PendingAnswer<?>> answered;
         lock.lock();
         try {
             if (closed || !reading || awaitingStartup.size() >= ConnectionBackpressure.MAX_OPERATIONS) {
-                Answer refused = closed ? CLOSED : BUSY;
-                now.add(() -> answer.complete(refused));
+                pending.answer = closed ? CLOSED : BUSY;
+                pending.complete(); // The future has no callback yet.
+            } else if (awaitingStartup.isEmpty() && !runner.startup().isStarting()) {
+                pendingAnswers.add(pending);
+                run(command, options);
             } else {
-                synchronized (pendingAnswers) {
-                    pendingAnswers.add(answer);
-                }
-                if (awaitingStartup.isEmpty() && !runner.startup().isStarting()) {
-                    run(task, now);
-                } else {
-                    awaitingStartup.add(task);
-                    if (awaitingStartup.size() == 1) {
-                        runner.execute(this::submitAfterStartup);
-                    }
+                pendingAnswers.add(pending);
+                awaitingStartup.add(() -> run(command, options));
+                if (awaitingStartup.size() == 1) {
+                    runner.execute(this::submitAfterStartup);
                 }
             }
+            answered = takeAnsweredAtOnce();
         } finally {
             lock.unlock();
         }
-        now.forEach(Runnable::run);
-        return answer;
+        if (!answered.isEmpty()) {
+            complete(answered);
+        }
+        return pending.future;
+    }
+
+    private List<PendingAnswer<?>> takeAnsweredAtOnce() {
+        List<PendingAnswer<?>> answered = answeredAtOnce;
+        if (!answered.isEmpty()) {
+            answeredAtOnce = List.of();
+        }
+        return answered;
+    }
+
+    private static void complete(List<PendingAnswer<?>> answered) {
+        for (int i = 0; i < answered.size(); i++) {
+            answered.get(i).complete();
+        }
     }
 
     private boolean isOnNeededThread() {
@@ -269,27 +286,20 @@ public final class LocalClient implements InternalClient {
         return client;
     }
 
-    /** Runs a submission, and collects the completions that must run once the lock is released. */
-    private void run(Runnable task, List<Runnable> afterUnlock) {
-        task.run();
-        session.flush();
-        afterUnlock.addAll(completions);
-        completions.clear();
-    }
-
     /** Runs on the state machine thread, which runs no task until the node has started. */
     private void submitAfterStartup() {
-        List<Runnable> now = new ArrayList<>();
+        List<PendingAnswer<?>> answered;
         lock.lock();
         try {
             if (!closed) {
-                awaitingStartup.forEach(task -> run(task, now));
+                awaitingStartup.forEach(Runnable::run);
             }
             awaitingStartup.clear();
+            answered = takeAnsweredAtOnce();
         } finally {
             lock.unlock();
         }
-        runner.health().runCallback(() -> now.forEach(Runnable::run));
+        runner.health().runCallback(() -> complete(answered));
     }
 
     @Override
@@ -304,13 +314,29 @@ public final class LocalClient implements InternalClient {
         } finally {
             lock.unlock();
         }
-        List<CompletableFuture<Answer>> left;
+        List<PendingAnswer<?>> left;
         synchronized (pendingAnswers) {
             left = List.copyOf(pendingAnswers);
             pendingAnswers.clear();
         }
         commands.context().connections().unregisterInProcess(this);
-        left.forEach(each -> each.complete(CLOSED_BEFORE_REPLY));
+        complete(left);
+    }
+
+    /** A command's future, and its answer once that is known. */
+    private static final class PendingAnswer<T> {
+        final CompletableFuture<T> future;
+        final Function<Answer, T> convert;
+        Answer answer = CLOSED_BEFORE_REPLY;
+
+        PendingAnswer(CompletableFuture<T> future, Function<Answer, T> convert) {
+            this.future = future;
+            this.convert = convert;
+        }
+
+        void complete() {
+            future.complete(convert.apply(answer));
+        }
     }
 
     private final class InProcessConnection implements ClientConnection, SingleReplyConnection {
@@ -328,20 +354,28 @@ public final class LocalClient implements InternalClient {
 
         @Override
         public void flush() {
-            List<Runnable> now = lock.isHeldByCurrentThread() ? completions : new ArrayList<>();
+            List<PendingAnswer<?>> answered = match(replies.take());
+            if (lock.isHeldByCurrentThread()) {
+                answered.addAll(0, answeredAtOnce);
+                answeredAtOnce = answered;
+            } else {
+                runner.health().runCallback(() -> complete(answered));
+            }
+        }
+
+        /** Gives each answer to the oldest unanswered command. Closing the client has removed all commands. */
+        private List<PendingAnswer<?>> match(List<Answer> answers) {
+            List<PendingAnswer<?>> answered = new ArrayList<>(answers.size());
             synchronized (pendingAnswers) {
-                for (Answer result : replies.take()) {
-                    CompletableFuture<Answer> answer = pendingAnswers.poll();
-                    if (answer == null) {
-                        // The client was closed meanwhile, which has completed all futures.
-                        break;
+                for (int i = 0; i < answers.size(); i++) {
+                    PendingAnswer<?> pending = pendingAnswers.poll();
+                    if (pending != null) {
+                        pending.answer = answers.get(i);
+                        answered.add(pending);
                     }
-                    now.add(() -> answer.complete(result));
                 }
             }
-            if (now != completions) {
-                runner.health().runCallback(() -> now.forEach(Runnable::run));
-            }
+            return answered;
         }
 
         @Override

@@ -39,6 +39,9 @@ public final class ClientCommandQueue {
         }
         if (lastRemoved == null) {
             first = null;
+        } else {
+            // A removed operation in the old generation would otherwise keep all later operations alive.
+            lastRemoved.linkTo(null);
         }
         lastRemoved = head;
         head.markAnswered();

@@ -29,6 +29,10 @@ public final class CommandLatencyRecorder {
     private final @Nullable LatencyHistogram[] answered = new LatencyHistogram[MAX_BUFFERED];
     private final @Nullable CommandCallCounter[] executed = new CommandCallCounter[MAX_BUFFERED];
     private final long[] arrivalTimes = new long[MAX_BUFFERED];
+
+    /** How many consecutive replies each position stands for. A pipeline's commands arrive at the same time. */
+    private final int[] repetitions = new int[MAX_BUFFERED];
+
     private int count;
 
     /** Caches the last lookup, because commands often come in runs of the same name. */
@@ -88,28 +92,37 @@ public final class CommandLatencyRecorder {
         if (command == null && counter == null) {
             return;
         }
-        answered[count] = command == null ? null : histogram(command);
-        executed[count] = counter != null && counter.count(operation.replies.lastError()) ? counter : null;
-        arrivalTimes[count] = operation.arrivedAt;
+        add(
+                command == null ? null : histogram(command),
+                counter != null && counter.count(operation.replies.lastError()) ? counter : null,
+                operation.arrivedAt);
+    }
+
+    private void add(@Nullable LatencyHistogram histogram, @Nullable CommandCallCounter counter, long arrivedAt) {
+        int last = count - 1;
+        if (last >= 0 && arrivalTimes[last] == arrivedAt && answered[last] == histogram && executed[last] == counter) {
+            repetitions[last]++;
+            return;
+        }
+        answered[count] = histogram;
+        executed[count] = counter;
+        arrivalTimes[count] = arrivedAt;
+        repetitions[count] = 1;
         if (++count == MAX_BUFFERED) {
             endBatch();
         }
     }
 
     private LatencyHistogram histogram(Command command) {
-        LatencyHistogram last = lastHistogram;
-        if (last != null && command.name().equals(lastName)) {
-            return last;
-        }
-        LatencyHistogram known = byName.get(command.name());
-        if (known != null) {
-            lastName = command.name();
-            lastHistogram = known;
-            return known;
-        }
         String name = SessionTag.isTagged(command) ? SessionTag.carried(command).name() : command.name();
-        boolean declared = state.machine().commands().contains(name);
-        return byName.computeIfAbsent(declared ? name : OTHER, any -> NodeMetrics.newFineHistogram());
+        LatencyHistogram histogram = lastHistogram;
+        if (histogram == null || !name.equals(lastName)) {
+            boolean declared = state.machine().commands().contains(name);
+            histogram = byName.computeIfAbsent(declared ? name : OTHER, any -> NodeMetrics.newFineHistogram());
+            lastName = name;
+            lastHistogram = histogram;
+        }
+        return histogram;
     }
 
     /** Adds the latencies of all answered commands to their histograms, after the replies were flushed. */
@@ -120,10 +133,10 @@ public final class CommandLatencyRecorder {
                 LatencyHistogram histogram = answered[i];
                 CommandCallCounter counter = executed[i];
                 if (histogram != null) {
-                    histogram.add(now - arrivalTimes[i]);
+                    histogram.add(now - arrivalTimes[i], repetitions[i]);
                 }
                 if (counter != null) {
-                    counter.addLatency(now - arrivalTimes[i]);
+                    counter.addLatency(now - arrivalTimes[i], repetitions[i]);
                 }
             }
             count = 0;

@@ -7,6 +7,7 @@ import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
      * the budget.
      */
     public static final int OVERHEAD = 384;
+
+    private static final AtomicReferenceFieldUpdater<QueuedClientCommand, @Nullable QueuedClientCommand> NEXT =
+            AtomicReferenceFieldUpdater.newUpdater(QueuedClientCommand.class, QueuedClientCommand.class, "next");
 
     /** The stages through which an operation passes until it is answered. */
     public enum OperationState {
@@ -168,6 +172,11 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     public @Nullable Command takeOutgoing() {
         ForwardingState current = forwarding;
         return current == null ? null : current.takeOutgoing();
+    }
+
+    /** Sets {@link #next} without the memory fence of a volatile write. */
+    public void linkTo(@Nullable QueuedClientCommand operation) {
+        NEXT.lazySet(this, operation);
     }
 
     public OperationState state() {

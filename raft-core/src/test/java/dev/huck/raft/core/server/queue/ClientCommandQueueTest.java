@@ -46,6 +46,18 @@ final class ClientCommandQueueTest {
     }
 
     @Test
+    void removedOperationDoesNotKeepLaterOperationsAlive() {
+        ClientCommandQueue queue = new ClientCommandQueue();
+        QueuedClientCommand first = operation();
+        QueuedClientCommand second = operation();
+        queue.add(first, first);
+        queue.add(second, second);
+        queue.pop();
+        queue.pop();
+        assertNull(first.next);
+    }
+
+    @Test
     void consumerSeesAllOperationsAddedByAnotherThread() throws InterruptedException {
         ClientCommandQueue queue = new ClientCommandQueue();
         int count = 200_000;
