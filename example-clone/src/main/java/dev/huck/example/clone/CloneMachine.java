@@ -71,6 +71,7 @@ import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.LoggedRefusals;
+import dev.huck.raft.api.internal.ReadPrefetcher;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -79,7 +80,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, UnescapedErrors {
+public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErrors {
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final Database database;
@@ -169,6 +170,11 @@ public final class CloneMachine implements Machine, UnescapedErrors {
                 && !exports.route(applier, command)) {
             versionGate.dispatch(commands, applier, command);
         }
+    }
+
+    @Override
+    public void prefetch(List<Command> reads) {
+        database.prefetch(reads);
     }
 
     @Override

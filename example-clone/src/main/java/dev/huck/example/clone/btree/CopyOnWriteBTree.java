@@ -52,9 +52,26 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     private boolean marked;
     /** Whether buffered writes are being executed. The flag stays true if the execution failed halfway. */
     private boolean isFlushing;
-    /** Keeps the JIT compiler from eliminating {@link #prefetch}. */
+    /** Keeps the JIT compiler from eliminating the loads of {@link #findTogether}. */
     @SuppressWarnings("unused")
     private int prefetchSink;
+
+    /** Null if the tree has changed since the last {@link #prefetch(byte[][])}, or if its keys have been read. */
+    private @Nullable Prefetched prefetched;
+
+    /** The positions of keys that are about to be read. */
+    private static final class Prefetched {
+        final byte[][] keys;
+        final BTreeNode[] leaves;
+        final int[] indexes;
+        int next;
+
+        Prefetched(byte[][] keys, BTreeNode[] leaves, int[] indexes) {
+            this.keys = keys;
+            this.leaves = leaves;
+            this.indexes = indexes;
+        }
+    }
 
     /** An immutable point-in-time view of the tree. */
     public static final class CapturedView implements ReadableBTree {
@@ -159,6 +176,21 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** Returns the value of a key, or null if the key does not exist. The caller must not modify the array. */
     public byte @Nullable [] get(byte[] key) {
         flushWrites();
+        Prefetched found = prefetched;
+        if (found == null) {
+            return search(key);
+        }
+        int next = found.next++;
+        if (found.next == found.keys.length) {
+            prefetched = null;
+        }
+        return Arrays.equals(key, found.keys[next])
+                ? valueAt((BTreeLeafNode) found.leaves[next], found.indexes[next])
+                : search(key);
+    }
+
+    /** Returns the value of a key, and records the {@link #path} to the key. */
+    private byte @Nullable [] search(byte[] key) {
         BTreeNode node = root;
         int depth = 0;
         for (; node instanceof BTreeBranchNode branch; depth++) {
@@ -166,11 +198,14 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             node = branch.children[path[depth]];
         }
         BTreeLeafNode leaf = (BTreeLeafNode) node;
-        int at = leaf.keys.find(key);
+        path[depth] = leaf.keys.find(key);
+        return valueAt(leaf, path[depth]);
+    }
+
+    private byte @Nullable [] valueAt(BTreeLeafNode leaf, int at) {
         if (at < 0) {
             return null;
         }
-        path[depth] = at;
         marked = leaf.isMarked(at);
         return leaf.values.get(at);
     }
@@ -230,7 +265,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      */
     public void putMarked(byte[] key, byte[] value) {
         flushWrites();
-        captures.refresh();
+        beginChange();
         insert(key, value, true);
     }
 
@@ -241,7 +276,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         requireConsistent();
         isFlushing = true;
-        captures.refresh();
+        beginChange();
         if (bufferedCount == 1) {
             insert(bufferedKeys[0], bufferedValues[0], false);
             Arrays.fill(bufferedKeys, 0, 1, null);
@@ -257,32 +292,57 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     /**
-     * In a large tree, a write spends most of its time on cache misses for each node, its keys and its values. If
-     * several writes descend the tree together, the processor handles their cache misses in parallel.
+     * Searches several keys together. Until the tree changes, {@link #get} needs no search for these keys, if it is
+     * called in the same order. The caller must not modify the arrays afterwards.
      */
-    private void writeTogether() {
-        BTreeNode[] nodes = new BTreeNode[bufferedCount];
+    public void prefetch(byte[][] keys) {
+        if (keys.length > 0 && !isFlushing) {
+            BTreeNode[] leaves = new BTreeNode[keys.length];
+            prefetched = new Prefetched(keys, leaves, findTogether(keys, leaves));
+        }
+    }
+
+    private void beginChange() {
+        prefetched = null;
+        captures.refresh();
+    }
+
+    /**
+     * In a large tree, a search spends most of its time on cache misses for each node, its keys and its values. If
+     * several searches descend the tree together, the processor handles their cache misses in parallel.
+     *
+     * @param nodes receives the leaf of each key, and has the number of keys as its length
+     * @return the result of {@link BTreeNodeKeys#find} in each leaf
+     */
+    private int[] findTogether(byte[][] keys, BTreeNode[] nodes) {
         Arrays.fill(nodes, root);
-        prefetch(nodes);
         while (nodes[0] instanceof BTreeBranchNode) { // all leaves have the same depth
-            for (int i = 0; i < bufferedCount; i++) {
-                nodes[i] = ((BTreeBranchNode) nodes[i]).child(bufferedKeys[i]);
+            for (int i = 0; i < nodes.length; i++) {
+                nodes[i] = ((BTreeBranchNode) nodes[i]).child(keys[i]);
             }
             prefetch(nodes);
         }
-        BTreeNodeKeys[] keys = new BTreeNodeKeys[bufferedCount];
-        int[] counts = new int[bufferedCount];
-        int[] indexes = new int[bufferedCount];
-        for (int i = 0; i < bufferedCount; i++) {
-            keys[i] = nodes[i].keys;
-            counts[i] = keys[i].count();
-            indexes[i] = keys[i].find(bufferedKeys[i]);
+        int[] indexes = new int[nodes.length];
+        for (int i = 0; i < nodes.length; i++) {
+            indexes[i] = nodes[i].keys.find(keys[i]);
         }
         int sum = 0;
-        for (int i = 0; i < bufferedCount; i++) {
+        for (int i = 0; i < nodes.length; i++) {
             sum += ((BTreeLeafNode) nodes[i]).values.touch(indexes[i] < 0 ? -indexes[i] - 1 : indexes[i]);
         }
         prefetchSink = sum;
+        return indexes;
+    }
+
+    private void writeTogether() {
+        BTreeNode[] nodes = new BTreeNode[bufferedCount];
+        int[] indexes = findTogether(bufferedKeys, nodes);
+        BTreeNodeKeys[] keys = new BTreeNodeKeys[bufferedCount];
+        int[] counts = new int[bufferedCount];
+        for (int i = 0; i < bufferedCount; i++) {
+            keys[i] = nodes[i].keys;
+            counts[i] = keys[i].count();
+        }
         for (int i = 0; i < bufferedCount; i++) {
             BTreeLeafNode leaf = (BTreeLeafNode) nodes[i];
             // An earlier write of this batch may have split this leaf or added a key to it.
@@ -364,11 +424,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
 
     /** Removes a key and returns its value, or null if the key did not exist. */
     public byte @Nullable [] remove(byte[] key) {
-        byte[] value = get(key);
+        flushWrites();
+        byte[] value = search(key);
         if (value == null) {
             return null;
         }
-        captures.refresh();
+        beginChange();
         root = writable(root);
         removeAlongPath(root, 0);
         while (root instanceof BTreeBranchNode branch && branch.children.length == 1) {
@@ -385,7 +446,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      */
     void remove(byte[] from, byte[] to) {
         flushWrites();
-        captures.refresh();
+        beginChange();
         root = writable(root);
         size -= remove(root, from, to);
         while (root instanceof BTreeBranchNode branch && branch.children.length == 1) {
@@ -433,6 +494,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** Removes all entries, in constant time. */
     public void clear() {
         flushWrites();
+        prefetched = null;
         root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         size = 0;
         bytes = 0;

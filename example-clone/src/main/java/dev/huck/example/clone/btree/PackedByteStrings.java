@@ -12,6 +12,7 @@ final class PackedByteStrings implements ByteStringList {
      */
     static final int MAX_STRING_BYTES = 512;
 
+    private static final int CACHE_LINE_BYTES = 64;
     private static final int MIXED_LENGTHS = -1;
     private static final int[] ALL_EQUAL = {};
     private static final byte[] NOTHING = {};
@@ -169,7 +170,9 @@ final class PackedByteStrings implements ByteStringList {
 
     @Override
     public int touch(int at) {
-        return bytes.length == 0 ? 0 : bytes[Math.min(start(at), bytes.length - 1)];
+        int last = bytes.length - 1;
+        int start = start(at);
+        return last < 0 ? 0 : bytes[Math.min(start, last)] + bytes[Math.min(start + CACHE_LINE_BYTES, last)];
     }
 
     private int[] ends() {

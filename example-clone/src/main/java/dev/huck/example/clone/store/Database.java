@@ -33,6 +33,9 @@ public final class Database {
 
     private static final int RANDOM_TRIES = 10;
 
+    /** Copying a longer key would cost more than prefetching gains. */
+    private static final int MAX_PREFETCHED_KEY_BYTES = 256;
+
     /** The databases by number. An element is null if that database was never selected. */
     private final @Nullable DatabaseContents[] all = new DatabaseContents[COUNT];
 
@@ -81,6 +84,17 @@ public final class Database {
             all[number] = contents;
         }
         return contents;
+    }
+
+    /** Loads the values that the commands' first arguments name into the processor's cache. */
+    public void prefetch(List<Command> commands) {
+        byte[][] keys = new byte[commands.size()][];
+        for (int i = 0; i < keys.length; i++) {
+            Command command = commands.get(i);
+            boolean hasShortKey = command.count() > 0 && command.length(0) <= MAX_PREFETCHED_KEY_BYTES;
+            keys[i] = hasShortKey ? command.bytes(0) : new byte[0];
+        }
+        current.keys.prefetch(keys);
     }
 
     /**

@@ -56,6 +56,41 @@ class CopyOnWriteBTreeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {11, 12, 13})
+    void prefetchedKeysAreReadCorrectlyWhateverHappensInBetween(long seed) {
+        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+        CopyOnWriteBTree tree = new CopyOnWriteBTree();
+        NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+        for (int step = 0; step < 10_000; step++) {
+            byte[][] keys = new byte[random.nextInt(5)][];
+            Arrays.setAll(keys, any -> key(random.nextInt(300)));
+            tree.prefetch(keys);
+            for (byte[] key : keys) {
+                byte[] other = random.nextBoolean() ? key : key(random.nextInt(300));
+                byte[] value = {(byte) step, (byte) (step >> 8)};
+                int action = random.nextInt(1_000);
+                if (action < 100) {
+                    tree.put(other, value);
+                    model.put(other, value);
+                } else if (action < 200) {
+                    tree.putMarked(other, value);
+                    model.put(other, value);
+                } else if (action < 300) {
+                    assertArrayEquals(model.remove(other), tree.remove(other));
+                } else if (action < 350) {
+                    assertArrayEquals(model.get(other), tree.get(other));
+                } else if (action == 350) {
+                    tree.clear();
+                    model.clear();
+                } else if (action < 355) {
+                    tree.capture();
+                }
+                assertArrayEquals(model.get(key), tree.get(key), "seed " + seed + ", step " + step);
+            }
+        }
+    }
+
     /** Some keys are prefixes of other keys, differ only in zero bytes or after a long common prefix, or are empty. */
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24, 25, 26})

@@ -5,6 +5,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.ReadPrefetcher;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -23,6 +24,7 @@ import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,14 @@ final class ReadExecutor {
 
     /** How far the time that a read sees may lag behind the leader's clock; see {@code ReadContext.nanos}. */
     private static final long TIME_RESOLUTION_NANOS = 100_000_000L;
+
+    /** A processor handles about this many cache misses at a time. */
+    private static final int PREFETCHED_READS = 16;
+
+    private static final List<String> METRIC_NAMES = List.of("reads_low", "reads_medium", "reads_high");
+
+    /** The reads that the metrics don't count yet, by the position of their metric's name. */
+    private final long[] executed = new long[METRIC_NAMES.size()];
 
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
@@ -76,6 +86,45 @@ final class ReadExecutor {
     /** Returns the tracker of how recent the state is known to be. */
     StalenessTracker staleness() {
         return staleness;
+    }
+
+    /**
+     * Lets the state machine load the data of the next reads together, which overlaps their cache misses.
+     *
+     * @param position the position of the first read's connection among the touched connections
+     */
+    void prefetchFrom(QueuedClientCommand first, int position) {
+        if (!needsPrefetch(first)
+                || state.outOfServiceError() != null
+                || !(state.machine() instanceof ReadPrefetcher prefetcher)) {
+            return;
+        }
+        List<Command> commands = new ArrayList<>(PREFETCHED_READS);
+        int end = Math.min(pending.touchedCount(), position + PREFETCHED_READS);
+        for (int at = position; at < end && commands.size() < PREFETCHED_READS; at++) {
+            QueuedClientCommand each = pending.touchedAt(at).queue.head();
+            for (; each != null && needsPrefetch(each) && commands.size() < PREFETCHED_READS; each = each.next) {
+                ((QueuedRead) each).isPrefetched = true;
+                commands.add(Objects.requireNonNull(each.command()));
+            }
+        }
+        if (commands.size() > 1) {
+            prefetcher.prefetch(commands);
+        }
+    }
+
+    private static boolean needsPrefetch(QueuedClientCommand operation) {
+        return operation instanceof QueuedRead read && !read.isPrefetched && read.state() == OperationState.READY;
+    }
+
+    /** Adds the reads of a batch to the metrics. */
+    void countReads() {
+        for (int level = 0; level < executed.length; level++) {
+            if (executed[level] > 0) {
+                metrics.add(METRIC_NAMES.get(level), executed[level]);
+                executed[level] = 0;
+            }
+        }
     }
 
     /**
@@ -159,11 +208,11 @@ final class ReadExecutor {
         return false;
     }
 
-    private static String metricName(QueuedRead read) {
+    private static int metricOf(QueuedRead read) {
         if (read.consistency() == Consistency.HIGH) {
-            return "reads_high";
+            return 2;
         }
-        return read.consistency() == Consistency.MEDIUM ? "reads_medium" : "reads_low";
+        return read.consistency() == Consistency.MEDIUM ? 1 : 0;
     }
 
     /**
@@ -239,7 +288,7 @@ final class ReadExecutor {
             return;
         }
         replies.lastReadTimedOut = false;
-        metrics.add(metricName(read), 1);
+        executed[metricOf(read)]++;
         state.noTouch(read.isNoTouch);
         times.begin();
         run(read, replies.guard(), sink);

@@ -323,7 +323,11 @@ public final class ReplyScheduler {
             ReplyQueue replies = pending.touchedAt(done++);
             long share = replies.canAnswerMore() ? flushed + MAX_CONNECTION_BYTES_PER_BATCH : flushed;
             QueuedClientCommand head = replies.queue.head();
-            while (head != null && flushed < share && answer(replies, head)) {
+            while (head != null && flushed < share) {
+                reads.prefetchFrom(head, done - 1);
+                if (!answer(replies, head)) {
+                    break;
+                }
                 pop(replies);
                 head = replies.queue.head();
             }
@@ -333,6 +337,7 @@ public final class ReplyScheduler {
             replies.touched = false;
             unflushed -= replies.unflushed;
             times.pause();
+            reads.countReads();
             replies.finishBatch();
             if (head != null && (head.blockedAs() != null || head.isBlockedAtLeader())) {
                 replies.onHeadBlocked();

@@ -28,6 +28,9 @@ public final class QueuedRead extends QueuedClientCommand {
     /** Whether a tick has been written to the log for this read. */
     public boolean hasTicked;
 
+    /** Whether the state machine has been told that this read is about to run. */
+    public boolean isPrefetched;
+
     private final Consistency consistency;
     private final long minIndex;
     private long leaseTerm;
