@@ -15,6 +15,7 @@ public final class OutcomeFile {
     private static final String OLD_NAME = NAME + ".old";
 
     private final Disk disk;
+    private Disk.@Nullable File file;
     private long length;
     private boolean hasDamagedEnd;
     /** The record at the end of the file, if this process has written it. */
@@ -40,20 +41,31 @@ public final class OutcomeFile {
         long offset = last == null || joined == null ? length : length - last.encodedLength();
         OutcomeRecord written = joined == null ? record : joined;
         byte[] bytes = written.encode();
-        try (Disk.File file = disk.open(NAME)) {
-            if (hasDamagedEnd) {
-                file.truncate(length);
-            }
-            hasDamagedEnd = true;
-            file.write(offset, bytes, 0, bytes.length);
-            hasDamagedEnd = false;
+        if (file == null) {
+            file = disk.open(NAME);
         }
+        if (hasDamagedEnd) {
+            file.truncate(length);
+        }
+        hasDamagedEnd = true;
+        file.write(offset, bytes, 0, bytes.length);
+        hasDamagedEnd = false;
         length = offset + bytes.length;
         last = written;
     }
 
+    /** Closes the file until the next {@link #append}. */
+    public void close() throws IOException {
+        Disk.File open = file;
+        file = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
     /** Deletes the records from before the previous call. Call when a snapshot has been saved. */
     public void rotate() throws IOException {
+        close();
         if (length > 0) {
             length = 0;
             last = null;

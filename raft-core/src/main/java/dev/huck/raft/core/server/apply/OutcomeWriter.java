@@ -22,6 +22,9 @@ import org.slf4j.Logger;
 final class OutcomeWriter {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** How long the file stays open. Opening costs more than a write, but an idle replica should hold no open file. */
+    private static final long OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** While a disk hangs, further records are dropped. */
     private static final int MAX_QUEUED_WRITES = 1024;
 
@@ -36,6 +39,9 @@ final class OutcomeWriter {
     private boolean isScheduled;
     /** Whether the last write has failed. File thread only. */
     private boolean hasFailed;
+
+    /** File thread only. */
+    private boolean isCloseScheduled;
 
     OutcomeWriter(
             OutcomeTracker tracker, NodeEnvironment environment, EventThread machineThread, EventThread fileThread) {
@@ -78,7 +84,7 @@ final class OutcomeWriter {
         }
     }
 
-    void flush() {
+    private void flush() {
         List<OutcomeRecord> records = tracker.drain();
         if (records.isEmpty()) {
             return;
@@ -98,6 +104,25 @@ final class OutcomeWriter {
                 file.append(record);
             }
             hasFailed = false;
+        } catch (IOException e) {
+            report(e);
+        }
+        if (!isCloseScheduled) {
+            isCloseScheduled = true;
+            fileThread.schedule(OPEN_NANOS, this::closeFile);
+        }
+    }
+
+    /** Writes the remaining records, because the node is stopping. */
+    void close() {
+        flush();
+        fileThread.execute(this::closeFile);
+    }
+
+    private void closeFile() {
+        isCloseScheduled = false;
+        try {
+            file.close();
         } catch (IOException e) {
             report(e);
         }

@@ -414,7 +414,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         // Close after the end of the current batch, so that its replies are still sent.
         inbox.execute(() -> parts.thread.execute(() -> {
             parts.thread.close();
-            parts.persistence.outcomes.flush();
+            parts.persistence.outcomes.close();
             clients.closeInProcess();
             DiskStateKeeper disk = state.disk();
             if (disk != null) {

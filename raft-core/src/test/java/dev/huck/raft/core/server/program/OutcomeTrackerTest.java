@@ -40,10 +40,14 @@ class OutcomeTrackerTest {
 
     @AfterEach
     void close() throws IOException {
+        file.close();
         disk.close();
     }
 
     private void restart() throws IOException {
+        if (file != null) {
+            file.close();
+        }
         file = new OutcomeFile(disk);
         tracker = new OutcomeTracker();
         tracker.expect(List.of(file.read()), "the files");
