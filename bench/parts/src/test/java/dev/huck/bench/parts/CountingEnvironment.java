@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's environment that counts the syncs of its log, and the hand-overs to its event threads from other threads.
- * Counting allocates nothing.
+ * Counting allocates almost nothing.
  */
 final class CountingEnvironment implements NodeEnvironment {
     private final NodeEnvironment real;
@@ -68,6 +68,23 @@ final class CountingEnvironment implements NodeEnvironment {
         public void executeAll(List<Runnable> tasks) {
             count();
             real.executeAll(tasks);
+        }
+
+        /** A task that the caller runs at once is no hand-over. */
+        @Override
+        public void runOrExecute(Runnable task) {
+            Thread caller = Thread.currentThread();
+            real.runOrExecute(() -> {
+                if (!caller.equals(Thread.currentThread())) {
+                    handOvers.incrementAndGet();
+                }
+                task.run();
+            });
+        }
+
+        @Override
+        public void enableDeferring() {
+            real.enableDeferring();
         }
 
         @Override

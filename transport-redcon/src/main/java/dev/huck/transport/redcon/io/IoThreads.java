@@ -14,9 +14,7 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The I/O threads, and the kind of channel that they use. There is one thread for every two processors, because the
@@ -44,7 +42,9 @@ public record IoThreads(
     public static IoThreads open(boolean netty41) {
         boolean epoll = Epoll.isAvailable();
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        EventLoopGroup group = netty41 ? Netty41.group(epoll, count) : Netty42.group(epoll, count);
+        IoThreadFactory threads = new IoThreadFactory();
+        EventLoopGroup group = netty41 ? Netty41.group(epoll, count, threads) : Netty42.group(epoll, count, threads);
+        threads.serve(group);
         return epoll
                 ? new IoThreads(group, EpollServerSocketChannel.class, EpollSocketChannel.class)
                 : new IoThreads(group, NioServerSocketChannel.class, NioSocketChannel.class);
@@ -61,21 +61,21 @@ public record IoThreads(
 
     /** Creates event loop groups with Netty 4.2. A separate class, because Netty 4.1 lacks the classes that it uses. */
     private static final class Netty42 {
-        static EventLoopGroup group(boolean epoll, int count) {
+        static EventLoopGroup group(boolean epoll, int count, ThreadFactory threads) {
             return new MultiThreadIoEventLoopGroup(
-                    count, threadFactory(), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                    count, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         }
     }
 
     private static final class Netty41 {
         @SuppressWarnings("deprecation") // deprecated in 4.2
-        static EventLoopGroup group(boolean epoll, int count) {
+        static EventLoopGroup group(boolean epoll, int count, ThreadFactory threads) {
             // For a conditional expression, javac 25 writes the common superclass, which only Netty 4.2 has, into the
             // class file.
             if (epoll) {
-                return new EpollEventLoopGroup(count, threadFactory());
+                return new EpollEventLoopGroup(count, threads);
             }
-            return new NioEventLoopGroup(count, threadFactory());
+            return new NioEventLoopGroup(count, threads);
         }
     }
 
@@ -87,14 +87,5 @@ public record IoThreads(
         return channel instanceof EpollSocketChannel socket
                 && socket.isOpen()
                 && socket.tcpInfo().state() == TCP_CLOSE;
-    }
-
-    private static ThreadFactory threadFactory() {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new FastThreadLocalThread(task, "huck-io-" + number.incrementAndGet());
-            thread.setDaemon(false); // an open port keeps the process alive, whichever thread opened the node
-            return thread;
-        };
     }
 }

@@ -70,6 +70,25 @@ final class PooledThread {
             loggedGroup = group;
             MDC.put(ReplicaIdentity.LOG_KEY, group);
         }
+        runAs(user, task);
+    }
+
+    /** Runs a user's task, also on a caller in the thread's place, whose own log messages keep their group. */
+    void runOnAnyThread(Object user, String group, Runnable task) {
+        String before = MDC.get(ReplicaIdentity.LOG_KEY);
+        MDC.put(ReplicaIdentity.LOG_KEY, group);
+        try {
+            runAs(user, task);
+        } finally {
+            if (before == null) {
+                MDC.remove(ReplicaIdentity.LOG_KEY);
+            } else {
+                MDC.put(ReplicaIdentity.LOG_KEY, before);
+            }
+        }
+    }
+
+    private void runAs(Object user, Runnable task) {
         running = user;
         try {
             task.run();

@@ -45,6 +45,22 @@ final class SharedEventThread implements EventThread {
     }
 
     @Override
+    public void runOrExecute(Runnable task) {
+        if (!isClosed) {
+            pooled.thread.runOrExecute(() -> {
+                if (!ended.isDone()) {
+                    pooled.runOnAnyThread(this, group, task);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void enableDeferring() {
+        pooled.thread.enableDeferring();
+    }
+
+    @Override
     public synchronized Timer schedule(long delayNanos, Runnable task) {
         if (isClosed) {
             return () -> {};

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.platform.env;
 
+import dev.huck.raft.api.internal.DeferringThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,12 +18,33 @@ public final class BatchingQueue<T> {
     private final ConcurrentLinkedQueue<T> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final int maxBatchSize;
+    private final Runnable run = this::run;
+
+    /** Null unless the batches may run on a {@link DeferringThread}. */
+    private final @Nullable Runnable runOnCaller;
+
+    /** The last thread that has deferred a batch, until that thread has come to the batch. */
+    private volatile @Nullable Thread deferredOn;
 
     /** @param batchHandler called with the items of each batch */
     public BatchingQueue(EventThread thread, int maxBatchSize, Consumer<List<T>> batchHandler) {
+        this(thread, maxBatchSize, batchHandler, false);
+    }
+
+    private BatchingQueue(EventThread thread, int maxBatchSize, Consumer<List<T>> batchHandler, boolean isNonBlocking) {
+        this.runOnCaller = isNonBlocking ? this::runOnCaller : null;
         this.thread = thread;
         this.maxBatchSize = maxBatchSize;
         this.batchHandler = batchHandler;
+    }
+
+    /**
+     * Creates a queue whose handler never blocks. A producer that is a {@link DeferringThread} then runs the batch
+     * itself after its current work, unless the consumer thread is awake.
+     */
+    public static <T> BatchingQueue<T> nonBlocking(
+            EventThread thread, int maxBatchSize, Consumer<List<T>> batchHandler) {
+        return new BatchingQueue<>(thread, maxBatchSize, batchHandler, true);
     }
 
     /** Adds an item and wakes the consumer thread. May be called by any thread; never blocks. */
@@ -38,8 +60,31 @@ public final class BatchingQueue<T> {
 
     /** Wakes the consumer thread if there are items. May be called by any thread. */
     public void wake() {
-        if (!queue.isEmpty() && !scheduled.get() && scheduled.compareAndSet(false, true)) {
-            thread.execute(this::run);
+        if (!scheduled.get() && !queue.isEmpty() && !defer() && scheduled.compareAndSet(false, true)) {
+            thread.execute(run);
+        }
+    }
+
+    /** A deferred batch does not count as scheduled, so that a slow producer delays no other producer's items. */
+    private boolean defer() {
+        Thread current = Thread.currentThread();
+        if (runOnCaller == null || !(current instanceof DeferringThread deferring)) {
+            return false;
+        }
+        if (deferredOn == current) {
+            return true;
+        }
+        boolean isDeferred = deferring.defer(runOnCaller);
+        if (isDeferred) {
+            deferredOn = current;
+        }
+        return isDeferred;
+    }
+
+    private void runOnCaller() {
+        deferredOn = null;
+        if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
+            thread.runOrExecute(run);
         }
     }
 

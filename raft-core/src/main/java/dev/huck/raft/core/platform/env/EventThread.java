@@ -18,13 +18,27 @@ public interface EventThread {
     }
 
     /**
+     * Like {@link #execute}, for a short task that never blocks. If a real thread sleeps, the caller runs the task at
+     * once in that thread's place, so the caller must hold no lock.
+     */
+    default void runOrExecute(Runnable task) {
+        execute(task);
+    }
+
+    /**
+     * Makes a real thread run event loops' batches between its own tasks. Its tasks must then never wait for an event
+     * loop.
+     */
+    default void enableDeferring() {}
+
+    /**
      * Runs a task on this thread after a delay.
      *
      * @return a handle that cancels the task, unless the task has started
      */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** Whether the caller runs on this thread. Always false in the simulator, in which no caller can block. */
+    /** Whether the caller runs on this thread or in its place. Always false in the simulator, where no caller blocks. */
     default boolean isCurrent() {
         return false;
     }

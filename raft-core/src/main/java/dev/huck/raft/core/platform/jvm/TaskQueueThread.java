@@ -1,19 +1,25 @@
 package dev.huck.raft.core.platform.jvm;
 
+import dev.huck.raft.api.internal.DeferringThread;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * An event thread backed by its own daemon thread. Submitting a task takes no lock and wakes the thread only if it
  * sleeps. Without tasks or due timers, the thread sleeps.
+ *
+ * <p>While the thread sleeps, a caller of {@link #runOrExecute} takes its place for one task. Only one of them runs at a
+ * time.
  *
  * <p>Huck never interrupts the thread, and the thread ignores other interrupts, as they would close the file channels
  * that it uses. The thread ends only when it is closed, whatever a task throws. Neither closing nor surviving a failure
@@ -32,7 +38,23 @@ public final class TaskQueueThread implements EventThread {
     private final Thread thread;
     private final Consumer<Throwable> failed;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean asleep = new AtomicBoolean();
+
+    /** The thread that may run tasks and use the timers: this thread or a caller in its place; null if there is none. */
+    private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
+
+    /** Whether this thread has woken, and waits for a caller to give back its place. */
+    private volatile boolean isWaitingForCaller;
+
+    /** The timer that ends this thread's sleep; null if no timer does. Owner only. */
+    private @Nullable ScheduledTask awaitedTimer;
+
+    /** What a task has thrown on a caller's thread, until this thread has reported it. Owner only. */
+    private @Nullable Throwable callerFailure;
+
+    /** The tasks that follow this thread's current task. Used only on this thread. */
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+
+    private volatile boolean isDeferring;
     private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
     private volatile boolean closed;
     private long timersScheduled;
@@ -45,7 +67,8 @@ public final class TaskQueueThread implements EventThread {
      */
     public TaskQueueThread(String name, Consumer<Throwable> failed) {
         this.failed = failed;
-        this.thread = new Thread(this::work, name);
+        this.thread = new Worker(name);
+        owner.set(thread);
         thread.setDaemon(true);
         thread.start();
     }
@@ -70,9 +93,38 @@ public final class TaskQueueThread implements EventThread {
 
     private void wake() {
         // If several threads submit while this one sleeps, only one wakes it.
-        if (asleep.get() && asleep.compareAndSet(true, false)) {
+        if (owner.get() == null && owner.compareAndSet(null, thread)) {
             LockSupport.unpark(thread);
         }
+    }
+
+    @Override
+    public void runOrExecute(Runnable task) {
+        if (closed || !tasks.isEmpty() || !owner.compareAndSet(null, Thread.currentThread())) {
+            execute(task);
+            return;
+        }
+        try {
+            task.run();
+        } catch (Throwable thrown) {
+            callerFailure = thrown;
+        }
+        ScheduledTask first = timers.peek();
+        boolean isEarlier = first != null && (awaitedTimer == null || first.until - awaitedTimer.until < 0);
+        if (isEarlier || callerFailure != null) {
+            owner.set(thread);
+            LockSupport.unpark(thread);
+            return;
+        }
+        owner.set(null);
+        if (isWaitingForCaller || !tasks.isEmpty()) {
+            wake();
+        }
+    }
+
+    @Override
+    public void enableDeferring() {
+        isDeferring = true;
     }
 
     /** {@inheritDoc} Thread-safe. Timers no longer fire after closing. */
@@ -91,7 +143,7 @@ public final class TaskQueueThread implements EventThread {
 
     @Override
     public boolean isCurrent() {
-        return Thread.currentThread() == thread;
+        return Thread.currentThread() == thread || Thread.currentThread() == owner.get();
     }
 
     private void onThread(Runnable change) {
@@ -115,7 +167,7 @@ public final class TaskQueueThread implements EventThread {
      * @throws InterruptedException if the waiting thread is interrupted
      */
     public boolean awaitEnd(Duration timeout) throws InterruptedException {
-        if (Thread.currentThread() == thread) {
+        if (isCurrent()) {
             return true;
         }
         thread.join(timeout.toMillis());
@@ -127,6 +179,7 @@ public final class TaskQueueThread implements EventThread {
             try {
                 // Read the flag first, so that all tasks submitted before closing are run.
                 boolean last = closed;
+                runDeferred(); // A task may have failed after it had deferred another.
                 runDueTimers();
                 if (!runTasks()) {
                     if (last) {
@@ -149,6 +202,7 @@ public final class TaskQueueThread implements EventThread {
             timers.poll();
             if (!first.cancelled && !closed) {
                 first.task.run();
+                runDeferred();
             }
         }
     }
@@ -161,27 +215,48 @@ public final class TaskQueueThread implements EventThread {
                 return i > 0;
             }
             task.run();
+            runDeferred();
         }
         return true;
     }
 
+    private void runDeferred() {
+        for (Runnable task = deferred.poll(); task != null; task = deferred.poll()) {
+            task.run();
+            Thread.interrupted(); // An application's callback may have interrupted the thread.
+        }
+    }
+
     private void sleep() {
-        asleep.set(true);
-        // A thread that submits a task now either sees the asleep flag and wakes this thread, or its task is seen here.
-        if (tasks.isEmpty() && !closed) {
-            ScheduledTask first = timers.peek();
-            if (first == null) {
+        ScheduledTask first = timers.peek();
+        awaitedTimer = first;
+        owner.set(null);
+        // A thread that submits a task now either sees that there is no owner and wakes this thread, or its task is
+        // seen here.
+        while (owner.get() != thread) {
+            long nanos = first == null ? Long.MAX_VALUE : first.until - System.nanoTime();
+            if (nanos <= 0 || !tasks.isEmpty() || closed) {
+                takeOwnership();
+            } else if (first == null) {
                 LockSupport.park(this);
             } else {
-                long nanos = first.until - System.nanoTime();
-                if (nanos > 0) {
-                    LockSupport.parkNanos(this, nanos);
-                }
+                LockSupport.parkNanos(this, nanos);
             }
+            Thread.interrupted(); // A pending interrupt would make every park return at once.
         }
-        asleep.set(false);
-        // A pending interrupt would make every park return at once.
-        Thread.interrupted();
+        isWaitingForCaller = false;
+        Throwable thrown = callerFailure;
+        if (thrown != null) {
+            callerFailure = null;
+            reportFailure(thrown);
+        }
+    }
+
+    private void takeOwnership() {
+        isWaitingForCaller = true;
+        if (!owner.compareAndSet(null, thread) && owner.get() != thread) {
+            LockSupport.park(this);
+        }
     }
 
     private void reportFailure(Throwable thrown) {
@@ -205,6 +280,22 @@ public final class TaskQueueThread implements EventThread {
             LOG.error("{}: the handler for failures failed itself", thread.getName(), again);
         } catch (Throwable unlogged) {
             // Even logging failed. Carry on, because the node needs this thread to shut down.
+        }
+    }
+
+    private final class Worker extends Thread implements DeferringThread {
+        Worker(String name) {
+            super(name);
+        }
+
+        @Override
+        public void run() {
+            work();
+        }
+
+        @Override
+        public boolean defer(Runnable task) {
+            return isDeferring && deferred.add(task);
         }
     }
 

@@ -178,8 +178,8 @@ public final class ForwardingClient {
         return raft.configuration().settings().heartbeatNanos();
     }
 
-    public void add(ClientRequest request) {
-        unsent.addLast(new PendingCommand(request, environment.nanoTime() + requestTimeoutNanos));
+    public void add(ClientRequest request, long now) {
+        unsent.addLast(new PendingCommand(request, now + requestTimeoutNanos));
     }
 
     public boolean isEmpty() {

@@ -17,6 +17,7 @@ import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.blocking.BlockedCommandReplyCache;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -54,6 +55,7 @@ public final class ForwardingServer {
     private final Consumer<ForwardingMessage> send;
     private final BatchExecutor eventLoop;
     private final Map<Long, FollowerLink> links = new HashMap<>();
+    private final Queue<FollowerLink> answeringLinks = new ArrayDeque<>();
     private @Nullable EventThread submitThread;
 
     /** Creates, on the leader, the counterpart of a client that is connected to a follower. */
@@ -69,6 +71,11 @@ public final class ForwardingServer {
         final long term;
         /** Whether the follower understands the marker that identifies errors of the state machine. */
         final boolean marksFailures;
+
+        /** The answers of the current event-loop iteration, and their bytes. */
+        List<ForwardedReply> unsentAnswers = new ArrayList<>();
+
+        long unsentBytes;
 
         long taken;
         boolean closed;
@@ -202,8 +209,7 @@ public final class ForwardingServer {
     public void onCommands(ForwardingMessage.CommandBatch commands) {
         FollowerLink link = links.get(commands.from());
         if (link == null || link.id != commands.link()) {
-            send.accept(
-                    new ForwardingMessage.LinkClosed(raft.storeId(), commands.from(), commands.link(), Long.MAX_VALUE));
+            sendClosed(commands.from(), commands.link(), Long.MAX_VALUE);
             return;
         }
         if (commands.sequence() < link.taken) {
@@ -211,7 +217,7 @@ public final class ForwardingServer {
         }
         if (isClosed(link) || commands.sequence() > link.taken) {
             link.closed = true;
-            send.accept(new ForwardingMessage.LinkClosed(raft.storeId(), link.peer, link.id, link.taken));
+            sendClosed(link.peer, link.id, link.taken);
             return;
         }
         long sequence = link.taken;
@@ -220,8 +226,41 @@ public final class ForwardingServer {
         submitThread().execute(() -> submitCommands(taking, sequence, commands.items()));
     }
 
+    /** Adds answers to the link's next message. Long answers get a message of their own. */
     private void answer(FollowerLink link, List<ForwardedReply> answers) {
-        send.accept(new ForwardingMessage.ReplyBatch(raft.storeId(), link.peer, link.id, answers));
+        long bytes = 0;
+        for (ForwardedReply answer : answers) {
+            bytes += answer.reply().length;
+        }
+        if (link.unsentBytes + bytes > SHORT_REPLY_BYTES) {
+            sendAnswers(link);
+        }
+        if (link.unsentAnswers.isEmpty()) {
+            answeringLinks.add(link);
+        }
+        link.unsentAnswers.addAll(answers);
+        link.unsentBytes += bytes;
+    }
+
+    /** Ends an event-loop iteration, and sends each follower its answers in one message. */
+    public void flush() {
+        for (FollowerLink link = answeringLinks.poll(); link != null; link = answeringLinks.poll()) {
+            sendAnswers(link);
+        }
+    }
+
+    private void sendAnswers(FollowerLink link) {
+        if (!link.unsentAnswers.isEmpty()) {
+            send.accept(new ForwardingMessage.ReplyBatch(raft.storeId(), link.peer, link.id, link.unsentAnswers));
+            link.unsentAnswers = new ArrayList<>();
+            link.unsentBytes = 0;
+        }
+    }
+
+    /** Tells a follower that its link is closed, after the answers so far. */
+    private void sendClosed(long peer, long link, long taken) {
+        flush();
+        send.accept(new ForwardingMessage.LinkClosed(raft.storeId(), peer, link, taken));
     }
 
     /**
@@ -232,7 +271,7 @@ public final class ForwardingServer {
         FollowerLink link = links.get(expected.from());
         if (link == null || link.id != expected.link() || isClosed(link)) {
             long taken = link == null || link.id != expected.link() ? Long.MAX_VALUE : link.taken;
-            send.accept(new ForwardingMessage.LinkClosed(raft.storeId(), expected.from(), expected.link(), taken));
+            sendClosed(expected.from(), expected.link(), taken);
             return;
         }
         link.heardAt = environment.nanoTime();
@@ -319,6 +358,7 @@ public final class ForwardingServer {
         EventThread made = submitThread;
         if (made == null) {
             made = environment.newThread("forward");
+            made.enableDeferring();
             submitThread = made;
         }
         return made;

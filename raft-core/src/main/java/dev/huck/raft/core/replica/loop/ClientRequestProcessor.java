@@ -42,12 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRequestProcessor implements ForwardingClient.Listener {
     private static final int MAX_COMMANDS_PER_ENTRY = 1024;
-    /**
-     * This many queued writes become an entry without waiting for more. They outweigh an entry's fixed cost, and with
-     * several entries in flight the nodes parse, sync and apply at the same time.
-     */
-    private static final int COMMANDS_WITHOUT_WAITING = 128;
-
     private static final long MAX_BYTES_PER_ENTRY = 1 << 20;
     /** Smaller entries are not compressed, because a sync and a round trip dominate their cost anyway. */
     private static final long MIN_COMPRESSED_BYTES = 16 << 10;
@@ -111,14 +105,15 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     }
 
     /** Queues newly arrived requests as writes, reads or commands to forward. */
-    void add(List<ClientRequest> requests) {
+    void add(List<? extends ClientRequest> requests, long now) {
         if (writes.isEmpty()) {
-            writesSince = environment.nanoTime();
+            writesSince = now;
         }
-        updateReordering();
-        for (ClientRequest request : requests) {
+        updateReordering(now);
+        for (int i = 0; i < requests.size(); i++) {
+            ClientRequest request = requests.get(i);
             if (request.isForwarded()) {
-                forwarder.add(request);
+                forwarder.add(request, now);
             } else if (request.isWrite()) {
                 if (reorderer.wouldBeOvertakenBy(request)) {
                     endReordering();
@@ -139,13 +134,12 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /** Records the ranks of the blocked commands that the first entry of a term has cancelled. */
     void onBlockedCommandsCancelled(long term, List<Long> ranks) {
-        updateReordering();
+        updateReordering(environment.nanoTime());
         reorderer.onCancelled(term, ranks);
     }
 
-    private void updateReordering() {
+    private void updateReordering(long now) {
         long leaderTerm = raft.role() == Role.LEADER ? raft.term() : 0;
-        long now = environment.nanoTime();
         if (reorderer.isDue(leaderTerm, now)) {
             endReordering();
         }
@@ -166,8 +160,8 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /** Passes the queued requests to the consensus core, in as few log entries and ReadIndex rounds as possible. */
     void submitQueued() {
-        updateReordering();
         long now = environment.nanoTime();
+        updateReordering(now);
         groupCommit.checkCommitted(writes.size(), now);
         if (writes.isEmpty() && reads.isEmpty() && forwarder.isEmpty()) {
             return;
@@ -176,11 +170,15 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         if (!forwarder.isEmpty()) {
             forwarder.flush();
         }
-        writes = returnOutOfOrder(failWrongTerm(writes));
-        reads = returnOutOfOrder(failWrongTerm(reads));
         // Writes wait until a leadership transfer has ended, and until it is known whether the previous leader accepted
         // the commands forwarded before them.
-        if (raft.transferee() == 0 && (raft.role() != Role.LEADER || forwarder.isEmpty())) {
+        boolean mayPropose = raft.transferee() == 0 && (raft.role() != Role.LEADER || forwarder.isEmpty());
+        boolean isDue = !writes.isEmpty() && !(mayPropose && waitsForMore(writes.size(), now));
+        if (isDue) {
+            writes = returnOutOfOrder(failWrongTerm(writes));
+        }
+        reads = returnOutOfOrder(failWrongTerm(reads));
+        if (isDue && mayPropose) {
             proposeWrites(now, deadline);
         }
         if (!reads.isEmpty()) {
@@ -195,25 +193,36 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
     void endIteration(EventLoopWakeupBatcher timeout) {
         pending.endIteration();
-        int maxWrites =
-                groupCommit.commandsBeforeWakeup(writes.size(), COMMANDS_WITHOUT_WAITING, environment.nanoTime());
+        int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), fullEntryCommands(), environment.nanoTime());
         timeout.setLimits(maxWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
+    }
+
+    private int fullEntryCommands() {
+        return Math.min(MAX_COMMANDS_PER_ENTRY, groupCommit.fullEntryCommands());
+    }
+
+    private static List<Command> commands(List<ClientRequest> requests) {
+        List<Command> commands = new ArrayList<>(requests.size());
+        for (int i = 0; i < requests.size(); i++) {
+            commands.add(command(requests.get(i)));
+        }
+        return commands;
+    }
+
+    private static long encodedLength(List<Command> commands) {
+        long bytes = 0;
+        for (int i = 0; i < commands.size(); i++) {
+            bytes += commands.get(i).encodedLength();
+        }
+        return bytes;
     }
 
     private void proposeWrites(long now, long deadline) {
         int from = 0;
-        while (from < writes.size()) {
-            boolean full = writes.size() - from >= COMMANDS_WITHOUT_WAITING || writesBytes >= MAX_BYTES_PER_ENTRY;
-            if (!full && waitsForMore(now)) {
-                break;
-            }
+        while (from < writes.size() && !waitsForMore(writes.size() - from, now)) {
             List<ClientRequest> next = nextEntry(from);
-            List<Command> commands = new ArrayList<>(next.size());
-            long bytes = 0;
-            for (ClientRequest write : next) {
-                commands.add(command(write));
-                bytes += command(write).encodedLength();
-            }
+            List<Command> commands = commands(next);
+            long bytes = encodedLength(commands);
             boolean compress = bytes >= MIN_COMPRESSED_BYTES && bytes <= MAX_COMPRESSED_BYTES && compresses();
             boolean encodeOffLoop = compress || isLarge(next.get(0));
             List<@Nullable CommandOrigin> origins = origins(next);
@@ -267,16 +276,21 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         if (to > from && to <= writes.size() && begun.equals(writes.subList(from, to))) {
             return begun;
         }
-        to = from;
-        long bytes = 0;
-        do {
-            bytes += command(writes.get(to++)).encodedLength();
-        } while (to < writes.size()
-                && to - from < MAX_COMMANDS_PER_ENTRY
-                && bytes < MAX_BYTES_PER_ENTRY
-                && !isLarge(writes.get(from))
-                && !isLarge(writes.get(to)));
-        return List.copyOf(writes.subList(from, to));
+        return new ArrayList<>(writes.subList(from, isLarge(writes.get(from)) ? from + 1 : endOfEntry(from)));
+    }
+
+    private int endOfEntry(int from) {
+        int limit = Math.min(writes.size(), from + MAX_COMMANDS_PER_ENTRY);
+        int largeBytes = largeBytes();
+        int to = from;
+        for (long bytes = 0; to < limit && bytes < MAX_BYTES_PER_ENTRY; to++) {
+            int length = command(writes.get(to)).encodedLength();
+            if (length > largeBytes) {
+                break;
+            }
+            bytes += length;
+        }
+        return to;
     }
 
     /** Whether entries may be compressed, which requires that all members can read compressed entries. */
@@ -288,11 +302,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /** Returns the origins of the writes; empty if no write has an origin, or if not all members can read origins. */
     private List<@Nullable CommandOrigin> origins(List<ClientRequest> next) {
-        boolean hasOrigins = false;
-        for (ClientRequest write : next) {
-            hasOrigins |= write.origin() != null;
-        }
-        if (!hasOrigins || raft.configuration().protocol() < 3) {
+        if (!hasOrigins(next) || raft.configuration().protocol() < 3) {
             return List.of();
         }
         List<@Nullable CommandOrigin> origins = new ArrayList<>(next.size());
@@ -300,17 +310,32 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         return origins;
     }
 
+    private static boolean hasOrigins(List<ClientRequest> requests) {
+        for (int i = 0; i < requests.size(); i++) {
+            if (requests.get(i).origin() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether a command exceeds the usual size of an append message. Such a command gets an entry of its own. */
     private boolean isLarge(ClientRequest write) {
-        return raft.role() == Role.LEADER
-                && command(write).encodedLength() > raft.limits().appendBytes();
+        return command(write).encodedLength() > largeBytes();
+    }
+
+    private int largeBytes() {
+        return raft.role() == Role.LEADER ? raft.limits().appendBytes() : Integer.MAX_VALUE;
     }
 
     private static Command command(ClientRequest write) {
         return Objects.requireNonNull(write.command());
     }
 
-    private boolean waitsForMore(long now) {
+    private boolean waitsForMore(int queued, long now) {
+        if (queued >= fullEntryCommands() || writesBytes >= MAX_BYTES_PER_ENTRY) {
+            return false;
+        }
         if (groupCommit.waitsForCommit(writesSince, now)) {
             return true; // The commit leads to another call of this method, and so does each heartbeat.
         }
@@ -329,10 +354,11 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     /** Fails the requests that are restricted to another term, and returns the remaining requests. */
     private List<ClientRequest> failWrongTerm(List<ClientRequest> requests) {
         List<ClientRequest> late = new ArrayList<>();
-        for (ClientRequest request : requests) {
-            long term = request.term();
-            if (term != 0 && (term != raft.term() || raft.role() != Role.LEADER)) {
-                late.add(request);
+        long leaderTerm = raft.role() == Role.LEADER ? raft.term() : 0;
+        for (int i = 0; i < requests.size(); i++) {
+            long term = requests.get(i).term();
+            if (term != 0 && term != leaderTerm) {
+                late.add(requests.get(i));
             }
         }
         if (late.isEmpty()) {
@@ -350,7 +376,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
      */
     @Override
     public List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
-        if (requests.stream().allMatch(ClientRequest::isInOrder)) {
+        if (areInOrder(requests)) {
             return requests;
         }
         List<ClientRequest> rest = new ArrayList<>();
@@ -365,6 +391,15 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         }
         machine.returnRequests(early);
         return rest;
+    }
+
+    private static boolean areInOrder(List<ClientRequest> requests) {
+        for (int i = 0; i < requests.size(); i++) {
+            if (!requests.get(i).isInOrder()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

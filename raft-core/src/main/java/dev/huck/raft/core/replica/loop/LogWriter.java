@@ -111,6 +111,7 @@ public final class LogWriter {
         this.events = events;
         this.failed = failed;
         this.thread = environment.newThread("log");
+        thread.enableDeferring();
         this.mailbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
     }
 
@@ -355,9 +356,9 @@ public final class LogWriter {
     private void append() throws IOException {
         if (!entries.isEmpty()) {
             metrics.add("log_entries_written", entries.size());
-            metrics.add(
-                    "log_bytes_written",
-                    entries.stream().mapToLong(entry -> entry.payload().length).sum());
+            for (LogEntry entry : entries) {
+                metrics.add("log_bytes_written", entry.payload().length);
+            }
             long from = environment.nanoTime();
             store.append(List.copyOf(entries));
             if (durability == Durability.HIGH) {

@@ -7,7 +7,6 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
@@ -25,6 +24,7 @@ import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
+import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import java.io.IOException;
@@ -78,7 +78,7 @@ public final class RaftEventLoop {
         this.environment = host.environment();
         this.options = host.options();
         this.thread = environment.newThread("loop");
-        this.mailbox = new BatchingQueue<>(thread, MAX_ITEMS_PER_BATCH, this::runBatch);
+        this.mailbox = BatchingQueue.nonBlocking(thread, MAX_ITEMS_PER_BATCH, this::runBatch);
         this.group = new RaftGroupComponents(this, thread, mailbox, host, file, log, snapshots, machines, failed);
         this.raft = group.raft;
         this.effects = new EffectExecutor(group);
@@ -249,39 +249,50 @@ public final class RaftEventLoop {
         }
     }
 
-    @SuppressWarnings("unchecked")
-    private static List<ClientRequest> requests(Object item) {
-        return (List<ClientRequest>) item;
-    }
-
     private void processItems(List<Object> items) {
-        for (Object waiting : items) {
-            Object item = waiting instanceof InboundMessageLimiter.AdmittedMessage arrived
-                    ? group.inboundLimiter.take(arrived)
-                    : waiting;
-            if (item instanceof RaftEvent event) {
-                step(event);
-                if (event instanceof RaftEvent.Persisted done) {
-                    group.awaitingPersist.persisted(done.sequence());
-                } else if (event instanceof RaftEvent.Recovered) {
-                    group.recoveryReport.logRecovered();
-                }
-                group.observer.onEventProcessed(event, raft.leader());
-            } else if (item instanceof PeerEnvelope envelope) {
-                envelope.message().handle(new PeerMessageRouter(group, envelope));
-            } else if (item instanceof Runnable task) {
-                task.run();
-            } else {
-                List<ClientRequest> requests = requests(item);
-                host.metrics().add("commands_received", requests.size());
-                group.wakeups.onDequeued(requests);
-                group.requests.add(requests);
-            }
+        for (int i = addRequests(items, 0); i < items.size(); i = addRequests(items, i + 1)) {
+            process(items.get(i));
         }
         executeEffects();
     }
 
+    /** Takes the clients' requests from a position up to the next other item, and returns that item's position. */
+    private int addRequests(List<Object> items, int from) {
+        long now = environment.nanoTime();
+        int count = 0;
+        int at = from;
+        for (; at < items.size() && items.get(at) instanceof EventLoopWakeupBatcher.Submission submission; at++) {
+            count += submission.requests().size();
+            group.wakeups.onDequeued(submission);
+            group.requests.add(submission.requests(), now);
+        }
+        if (count > 0) {
+            host.metrics().add("commands_received", count);
+        }
+        return at;
+    }
+
+    private void process(Object waiting) {
+        Object item = waiting instanceof InboundMessageLimiter.AdmittedMessage arrived
+                ? group.inboundLimiter.take(arrived)
+                : waiting;
+        if (item instanceof RaftEvent event) {
+            step(event);
+            if (event instanceof RaftEvent.Persisted done) {
+                group.awaitingPersist.persisted(done.sequence());
+            } else if (event instanceof RaftEvent.Recovered) {
+                group.recoveryReport.logRecovered();
+            }
+            group.observer.onEventProcessed(event, raft.leader());
+        } else if (item instanceof PeerEnvelope envelope) {
+            envelope.message().handle(new PeerMessageRouter(group, envelope));
+        } else {
+            ((Runnable) item).run();
+        }
+    }
+
     private void executeEffects() {
+        group.forwardServer.flush();
         group.requests.submitQueued();
         List<RaftEffect> wanted = raft.effects();
         if (group.invariants != null) {
@@ -366,9 +377,9 @@ public final class RaftEventLoop {
             ticker.cancel();
         }
         for (Object item = mailbox.poll(); item != null; item = mailbox.poll()) {
-            if (item instanceof List<?>) {
+            if (item instanceof EventLoopWakeupBatcher.Submission submission) {
                 // Requests still in the mailbox get the same error as the requests that are already queued.
-                group.requests.add(requests(item));
+                group.requests.add(submission.requests(), environment.nanoTime());
             }
         }
         group.requests.stop();

@@ -25,12 +25,22 @@ public final class EventLoopWakeupBatcher {
     private final RequestCounter writes = new RequestCounter();
     private final RequestCounter reads = new RequestCounter();
 
+    // Used only on the event-loop thread.
+    private int dequeuedWrites;
+    private int dequeuedReads;
+
     /** Counts the queued requests of one kind, reads or writes. */
     private static final class RequestCounter {
         /** Requests that are in the mailbox, or about to be. */
         final AtomicInteger queued = new AtomicInteger();
         /** How many requests may be queued without waking the event loop. */
         volatile int limit;
+
+        void add(int count) {
+            if (count != 0) {
+                queued.addAndGet(count);
+            }
+        }
 
         boolean isOverLimit() {
             return queued.get() > limit;
@@ -41,24 +51,52 @@ public final class EventLoopWakeupBatcher {
         this.mailbox = mailbox;
     }
 
+    /**
+     * The mailbox's item for the requests of one connection.
+     *
+     * @param writes the number with which the writes count towards their limit
+     */
+    public record Submission(List<? extends ClientRequest> requests, int writes, int reads) {}
+
     /** Submits the requests of one connection. Thread-safe. */
     public void submit(List<? extends ClientRequest> requests) {
-        count(requests, 1);
-        mailbox.add(requests);
-        if (isOverLimit() || isUrgent(requests)) {
+        int written = 0;
+        int read = 0;
+        boolean isUrgent = false;
+        for (int i = 0; i < requests.size(); i++) {
+            ClientRequest request = requests.get(i);
+            if (request.isWrite()) {
+                written += 1 + (int) (request.cost() / BYTES_PER_EXTRA_COUNT);
+            } else {
+                read++;
+            }
+            isUrgent |= isUrgent(request);
+        }
+        writes.add(written);
+        reads.add(read);
+        mailbox.add(new Submission(requests, written, read));
+        if (isUrgent || isOverLimit()) {
             mailbox.wake();
         }
     }
 
-    /** Records that the event loop has taken requests out of the mailbox. Called only on the event-loop thread. */
-    public void onDequeued(List<? extends ClientRequest> requests) {
-        count(requests, -1);
+    /**
+     * Records that the event loop has taken requests out of the mailbox, with effect from the next {@link #setLimits}.
+     * Called only on the event-loop thread.
+     */
+    public void onDequeued(Submission submission) {
+        dequeuedWrites += submission.writes;
+        dequeuedReads += submission.reads;
     }
 
     /**
      * Sets how many writes and reads may be queued without waking the event loop. Called only on the event-loop thread.
      */
     public void setLimits(int maxWrites, int maxReads) {
+        writes.add(-dequeuedWrites);
+        reads.add(-dequeuedReads);
+        dequeuedWrites = 0;
+        dequeuedReads = 0;
         writes.limit = maxWrites;
         reads.limit = maxReads;
         if (isOverLimit()) {
@@ -70,31 +108,8 @@ public final class EventLoopWakeupBatcher {
         return writes.isOverLimit() || reads.isOverLimit();
     }
 
-    private void count(List<? extends ClientRequest> requests, int sign) {
-        int written = 0;
-        int read = 0;
-        for (ClientRequest request : requests) {
-            if (request.isWrite()) {
-                written += 1 + (int) (request.cost() / BYTES_PER_EXTRA_COUNT);
-            } else {
-                read++;
-            }
-        }
-        if (written > 0) {
-            writes.queued.addAndGet(sign * written);
-        }
-        if (read > 0) {
-            reads.queued.addAndGet(sign * read);
-        }
-    }
-
-    /** Whether any of the requests can be handled at once: a forwarded request, or a read under the leader's lease. */
-    private static boolean isUrgent(List<? extends ClientRequest> requests) {
-        for (ClientRequest request : requests) {
-            if (request.isForwarded() || (!request.isWrite() && request.consistency() != Consistency.HIGH)) {
-                return true;
-            }
-        }
-        return false;
+    /** Whether a request can be handled at once: a forwarded request, or a read under the leader's lease. */
+    private static boolean isUrgent(ClientRequest request) {
+        return request.isForwarded() || (!request.isWrite() && request.consistency() != Consistency.HIGH);
     }
 }

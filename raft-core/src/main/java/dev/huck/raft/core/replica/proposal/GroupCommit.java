@@ -2,13 +2,15 @@ package dev.huck.raft.core.replica.proposal;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
+import java.util.ArrayDeque;
 
 /**
  * Decides when queued commands become a log entry. Every entry costs each node a write, a sync and several wake-ups,
  * whatever its size. So commands that arrive while an entry is in flight go into the next entry. The next entry also
  * waits briefly for the clients that were just answered, as most of them send another command at once: for as long as
- * the last entry took, but at most a tenth of the heartbeat interval. A single client never waits. Runs only on the
- * event-loop thread.
+ * the last entry took, but at most a tenth of the heartbeat interval. A single client never waits. Under a heavy load,
+ * the commands are split between two entries, so that the nodes parse, sync and apply at the same time. Runs only on
+ * the event-loop thread.
  */
 public final class GroupCommit {
     /** The next entry does not wait for the slowest eighth of the clients. */
@@ -16,7 +18,23 @@ public final class GroupCommit {
 
     private static final int MAX_COUNTED_COMMANDS = 1 << 20;
 
+    /** An entry of this many commands outweighs its fixed cost, so that it may share the load with another entry. */
+    private static final int MIN_FULL_ENTRY_COMMANDS = 128;
+
+    /** With each commit, the recent load forgets this fraction of an earlier peak. */
+    private static final int LOAD_DECAY_DIVISOR = 16;
+
     private final Raft raft;
+
+    /** The uncommitted entries, oldest first, and the number of their commands. */
+    private final ArrayDeque<ProposedEntry> uncommitted = new ArrayDeque<>();
+
+    private int uncommittedCommands;
+
+    /** How many commands were recently uncommitted or queued at the same time. */
+    private int recentLoad;
+
+    private record ProposedEntry(long index, int commands) {}
     /** The number of commands in flight, and when the first of them was proposed. */
     private int inFlightCommands;
 
@@ -37,6 +55,13 @@ public final class GroupCommit {
         }
         // Under a constant load, some entry may be in flight for hours.
         inFlightCommands = Math.min(inFlightCommands + commands, MAX_COUNTED_COMMANDS);
+        uncommitted.add(new ProposedEntry(raft.last().index(), commands));
+        uncommittedCommands += commands;
+    }
+
+    /** Returns how many queued commands become an entry without waiting. */
+    public int fullEntryCommands() {
+        return Math.max(MIN_FULL_ENTRY_COMMANDS, recentLoad / 2);
     }
 
     /**
@@ -44,6 +69,10 @@ public final class GroupCommit {
      * times are accurate.
      */
     public void checkCommitted(int waiting, long now) {
+        while (!uncommitted.isEmpty() && (uncommitted.element().index <= raft.commitIndex() || !isLeader())) {
+            recentLoad = Math.max(waiting + uncommittedCommands, recentLoad - recentLoad / LOAD_DECAY_DIVISOR);
+            uncommittedCommands -= uncommitted.remove().commands;
+        }
         if (inFlightCommands > 0 && !hasUncommittedEntries()) {
             expectedCommands = waiting + inFlightCommands - inFlightCommands / STRAGGLER_DIVISOR;
             waitDeadline = now + Math.min(now - proposedAt, heartbeat() / 10);

@@ -81,6 +81,7 @@ final class StateMachineComponents {
         pubSub = shared.pubSub();
         snapshotThread = env.newThread("snapshots");
         thread = env.newThread("machine");
+        thread.enableDeferring();
         BatchingQueue<Runnable> tasks = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, batchHandler);
         inbox = new BatchExecutor(thread, tasks::post);
         startup = new StateMachineStartup(env, state, tasks, shared.authenticator());

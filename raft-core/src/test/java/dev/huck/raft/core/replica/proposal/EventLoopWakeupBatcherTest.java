@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,8 @@ final class EventLoopWakeupBatcherTest {
         wakeups.setLimits(2, 0);
         List<QueuedClientCommand> two = writes(2);
         wakeups.submit(two);
-        wakeups.onDequeued(two);
+        wakeups.onDequeued(new EventLoopWakeupBatcher.Submission(two, 2, 0));
+        wakeups.setLimits(2, 0);
         wakeups.submit(writes(2));
         assertEquals(0, taken());
     }
@@ -110,11 +112,13 @@ final class EventLoopWakeupBatcherTest {
         TaskQueueThread thread = new TaskQueueThread("loop", failure -> {});
         List<EventLoopWakeupBatcher> own = new ArrayList<>();
         BatchingQueue<Object> racing = new BatchingQueue<>(thread, 10, items -> {
-            if (items.contains(operation)) {
-                own.get(0).onDequeued(operation);
-                found.release();
-            }
+            List<EventLoopWakeupBatcher.Submission> submissions = items.stream()
+                    .filter(EventLoopWakeupBatcher.Submission.class::isInstance)
+                    .map(EventLoopWakeupBatcher.Submission.class::cast)
+                    .toList();
+            submissions.forEach(own.get(0)::onDequeued);
             own.get(0).setLimits(0, 0);
+            found.release(submissions.size());
         });
         own.add(new EventLoopWakeupBatcher(racing));
         int rounds = 20_000;
@@ -128,7 +132,8 @@ final class EventLoopWakeupBatcherTest {
         client.setDaemon(true);
         client.start();
         for (int i = 0; i < rounds; i++) {
-            own.get(0).setLimits(1, 1);
+            CompletableFuture.runAsync(() -> own.get(0).setLimits(1, 1), thread::execute)
+                    .join();
             meet(both);
             racing.post("committed");
             assertTrue(found.tryAcquire(10, TimeUnit.SECONDS), "operation " + i + " was left behind");

@@ -75,6 +75,20 @@ final class GroupCommitTest {
     }
 
     @Test
+    void fullEntryHoldsHalfOfAHeavyLoadUntilTheLoadFalls() {
+        assertEquals(128, group.fullEntryCommands());
+        propose(300);
+        propose(300);
+        commit(1, 400);
+        assertEquals(500, group.fullEntryCommands(), 32);
+        for (int i = 0; i < 50; i++) {
+            propose(1);
+            commit(1, 0);
+        }
+        assertEquals(128, group.fullEntryCommands());
+    }
+
+    @Test
     void commandsWaitForACommitAtMostOneHeartbeatInterval() {
         propose(1);
         long heartbeat = Configuration.Settings.DEFAULT.heartbeatNanos();
