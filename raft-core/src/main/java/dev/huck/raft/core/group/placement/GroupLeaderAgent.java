@@ -103,7 +103,8 @@ public final class GroupLeaderAgent {
                 status,
                 addresses,
                 replica -> now - leavingSince.computeIfAbsent(replica.number(), number -> now)
-                        > directory.settings().electionMinNanos());
+                        > directory.settings().electionMinNanos(),
+                cluster::isUnresponsive);
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.group.ReplicaRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +38,16 @@ final class MembershipPlanner {
     private final NodeStatus status;
     private final Map<String, String> addresses;
     private final Predicate<ReplicaRecord> hasDrainedClients;
+    private final LongPredicate isUnresponsive;
     private final List<Step> steps = new ArrayList<>();
 
     private MembershipPlanner(
             GroupRecord group,
             NodeStatus status,
             Map<String, String> addresses,
-            Predicate<ReplicaRecord> hasDrainedClients) {
+            Predicate<ReplicaRecord> hasDrainedClients,
+            LongPredicate isUnresponsive) {
+        this.isUnresponsive = isUnresponsive;
         this.group = group;
         this.status = status;
         this.addresses = addresses;
@@ -56,13 +60,15 @@ final class MembershipPlanner {
      * @param status of the group's leader, with a committed configuration
      * @param addresses of the cluster's nodes, by id
      * @param hasDrainedClients whether a leaving replica has had the time to send its clients elsewhere
+     * @param isUnresponsive whether the leader does not hear from the member with a store id
      */
     static List<Step> plan(
             GroupRecord group,
             NodeStatus status,
             Map<String, String> addresses,
-            Predicate<ReplicaRecord> hasDrainedClients) {
-        MembershipPlanner planner = new MembershipPlanner(group, status, addresses, hasDrainedClients);
+            Predicate<ReplicaRecord> hasDrainedClients,
+            LongPredicate isUnresponsive) {
+        MembershipPlanner planner = new MembershipPlanner(group, status, addresses, hasDrainedClients, isUnresponsive);
         status.members().forEach(planner::planMember);
         group.replicas().forEach(planner::planReplica);
         return planner.steps;
@@ -94,7 +100,7 @@ final class MembershipPlanner {
         if (replica.state() == ReplicaRecord.State.LEAVING) {
             if (member == null) {
                 steps.add(new ChangeDirectory(DirectoryCommands.removed(group, replica)));
-            } else if (member.storeId() == status.storeId() && group.nodes().contains(replica.node())) {
+            } else if (group.nodes().contains(replica.node()) && mayBeNeededForQuorum(member)) {
                 // The node is wanted again, and the other voters may have no quorum without this replica.
                 steps.add(new ChangeDirectory(DirectoryCommands.reinstate(group, replica)));
             } else if (member.storeId() == status.storeId() || hasDrainedClients.test(replica)) {
@@ -110,6 +116,14 @@ final class MembershipPlanner {
         } else if (replica.state() != ReplicaRecord.State.NEW) {
             planJoin(replica, member);
         }
+    }
+
+    private boolean mayBeNeededForQuorum(MemberInfo member) {
+        return member.storeId() == status.storeId()
+                || (member.voter()
+                        && !isUnresponsive.test(member.storeId())
+                        && status.members().stream()
+                                .anyMatch(other -> other.voter() && isUnresponsive.test(other.storeId())));
     }
 
     private void planSurplus(ReplicaRecord replica, @Nullable MemberInfo member) {

@@ -30,6 +30,7 @@ class MembershipPlannerTest {
 
     private final TestDirectory directory = new TestDirectory();
     private final Map<String, MemberInfo> members = new TreeMap<>();
+    private long unresponsiveStore = -1;
     private boolean hasDrainedClients = true;
 
     private void create(String... nodes) {
@@ -68,7 +69,11 @@ class MembershipPlannerTest {
                 List.copyOf(members.values()),
                 new ConfigurationInfo(1, true, false, false, 4, 1));
         return MembershipPlanner.plan(
-                directory.group("g"), status, Map.of("2", "2:1", "3", "3:1"), replica -> hasDrainedClients);
+                directory.group("g"),
+                status,
+                Map.of("2", "2:1", "3", "3:1"),
+                replica -> hasDrainedClients,
+                store -> store == unresponsiveStore);
     }
 
     /** Asserts that the only step is the named change of the directory, and applies the change. */
@@ -119,6 +124,20 @@ class MembershipPlannerTest {
         expectChange("2", "retire");
         directory.apply(delayed);
         assertEquals(2, directory.group("g").replicas().size());
+    }
+
+    @Test
+    void leavingFollowerStaysIfItsNodeIsWantedAgainWhileAnotherVoterIsDown() {
+        create("1", "2", "3");
+        directory.apply(DirectoryCommands.place(directory.group("g"), 9, List.of("1", "2")));
+        expectChange("1", "retire");
+        directory.apply(DirectoryCommands.place(directory.group("g"), 9, List.of("1", "2", "3")));
+        hasDrainedClients = true;
+        assertEquals(List.of(new ChangeMembers(Kind.REMOVE, "3")), plan("1"));
+        unresponsiveStore = members.get("2").storeId();
+        expectChange("1", "reinstate");
+        expectChange("1", "joined");
+        assertTrue(directory.group("g").isSettled());
     }
 
     @Test

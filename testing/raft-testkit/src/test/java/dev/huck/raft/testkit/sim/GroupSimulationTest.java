@@ -66,7 +66,9 @@ class GroupSimulationTest {
                 592225664269002767L,
                 592225664269004027L,
                 // a transfer began just before another group stalled, and the check blamed its election on the stall
-                991363821513003890L
+                991363821513003890L,
+                // a leaving follower was wanted again, and could not be removed first because another voter was lost
+                7210606562002043L
             })
     void runThatOnceFoundABugPasses(long seed) {
         assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);
