@@ -47,10 +47,7 @@ final class CountingCluster implements AutoCloseable {
     private final Semaphore arrived = new Semaphore(0);
     private final Semaphore resumed = new Semaphore(0);
     private final Runnable arrive = arrived::release;
-    private final Runnable pause = () -> {
-        arrived.release();
-        resumed.acquireUninterruptibly();
-    };
+    private final Runnable pause = this::pause;
 
     CountingCluster(Path folder) throws Exception {
         for (int i = 0; i < NODES; i++) {
@@ -149,6 +146,11 @@ final class CountingCluster implements AutoCloseable {
     }
 
     /** Gives a task to each event thread, waits until all have begun it, and returns the number of threads. */
+    private void pause() {
+        arrived.release();
+        resumed.acquireUninterruptibly();
+    }
+
     private int runOnEachThread(CountingEnvironment node, Runnable task) throws InterruptedException, TimeoutException {
         int count = 0;
         for (EventThread thread : node.threads()) {

@@ -93,7 +93,7 @@ public record OutcomeRecord(long first, long last, long term, long minStamp, lon
             return null;
         }
         int checked = FIXED_BYTES - Integer.BYTES + count * Long.BYTES;
-        if (Checksums.of(in.array(), in.position(), checked) != in.getInt(in.position() + checked)) {
+        if (Checksums.of(in.array(), in.arrayOffset() + in.position(), checked) != in.getInt(in.position() + checked)) {
             return null;
         }
         long[] steps = new long[in.getInt()];
