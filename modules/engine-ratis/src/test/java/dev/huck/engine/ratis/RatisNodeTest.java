@@ -84,6 +84,19 @@ class RatisNodeTest {
     }
 
     @Test
+    @Tag("ci")
+    void nodeThatACallbackHasClosedReleasesItsDirectory() throws Exception {
+        Options options = options("ratis", "a").build();
+        Node node = open(options);
+        sendCommand(node, "add");
+        node.snapshot().thenRun(node::close).toCompletableFuture().join();
+        node.awaitClose();
+        try (Node again = open(options)) {
+            assertEquals(1, sendCommand(again, "count"));
+        }
+    }
+
+    @Test
     @Tag("long")
     void nodeCountsListsAndKillsTheClientsOfAnotherNode() throws Exception {
         try (Node first = open(options("ratis", "a").build());

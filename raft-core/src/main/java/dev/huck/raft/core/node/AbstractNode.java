@@ -320,7 +320,9 @@ public abstract class AbstractNode implements Node, Gateway {
     // ---- stopping
 
     private boolean isOnNeededThread() {
-        return clients().runner().health().isOnEngineThread() || groupHost.isOnGroupThread();
+        return clients().runner().health().isOnEngineThread()
+                || groupHost.isOnGroupThread()
+                || host().environment().isOnEventThread();
     }
 
     @Override

@@ -195,6 +195,21 @@ class BlockedThreadsAndHealthTest {
     }
 
     @Test
+    void waitingInACallbackOfShrinkLogFailsAtOnce() throws Exception {
+        CompletableFuture<CompletionStage<Result>> nested = new CompletableFuture<>();
+        client.send("hang");
+        resultOf(blocked);
+        // The snapshot's callback holds up the event loop, so the log can't be shrunk before its callback is set.
+        node.snapshot()
+                .thenRun(() -> nested.complete(node.shrinkLog()
+                        .thenApply(done ->
+                                client.send("other").toCompletableFuture().join())));
+        released.complete(true);
+        ExecutionException failure = assertThrows(ExecutionException.class, () -> resultOf(resultOf(nested)));
+        assertInstanceOf(IllegalStateException.class, failure.getCause());
+    }
+
+    @Test
     void listenerCanCloseItsNode() throws Exception {
         node.listen("notify", message -> node.close());
         client.send("notify");

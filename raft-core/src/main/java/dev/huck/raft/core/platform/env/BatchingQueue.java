@@ -53,6 +53,12 @@ public final class BatchingQueue<T> {
         wake();
     }
 
+    /** Like {@link #post}, for a producer that may wait for the item's result, and so can't defer the batch. */
+    public void postWithoutDeferring(T item) {
+        add(item);
+        schedule();
+    }
+
     /** Adds an item without waking the consumer thread. May be called by any thread. */
     public void add(T item) {
         queue.add(item);
@@ -60,7 +66,13 @@ public final class BatchingQueue<T> {
 
     /** Wakes the consumer thread if there are items. May be called by any thread. */
     public void wake() {
-        if (!scheduled.get() && !queue.isEmpty() && !defer() && scheduled.compareAndSet(false, true)) {
+        if (!scheduled.get() && !queue.isEmpty() && !defer()) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
             thread.execute(run);
         }
     }

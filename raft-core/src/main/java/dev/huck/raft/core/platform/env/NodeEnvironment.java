@@ -79,6 +79,11 @@ public interface NodeEnvironment extends AutoCloseable {
      */
     EventThread newThread(String name);
 
+    /** Whether the caller runs on one of the threads that {@link #close} waits for. */
+    default boolean isOnEventThread() {
+        return false;
+    }
+
     /** @return the node's directory */
     Disk disk();
 

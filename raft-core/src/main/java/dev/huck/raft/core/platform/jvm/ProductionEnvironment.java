@@ -30,10 +30,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -59,7 +59,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final FileSystemDisk disk;
     private final GcPauseMonitor gcPauses;
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
-    private final List<TaskQueueThread> threads = new ArrayList<>();
+    private final List<TaskQueueThread> threads = new CopyOnWriteArrayList<>();
     private boolean forgetsLog;
 
     /**
@@ -120,6 +120,11 @@ public final class ProductionEnvironment implements NodeEnvironment {
         TaskQueueThread thread = new TaskQueueThread("huck-" + name + "-" + options.address(), failed);
         threads.add(thread);
         return thread;
+    }
+
+    @Override
+    public boolean isOnEventThread() {
+        return threads.stream().anyMatch(TaskQueueThread::isCurrent);
     }
 
     @Override

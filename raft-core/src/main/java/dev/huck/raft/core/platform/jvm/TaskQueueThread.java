@@ -109,6 +109,7 @@ public final class TaskQueueThread implements EventThread {
         } catch (Throwable thrown) {
             callerFailure = thrown;
         }
+        Thread.interrupted(); // An application's callback may have interrupted the caller, and would close its files.
         ScheduledTask first = timers.peek();
         boolean isEarlier = first != null && (awaitedTimer == null || first.until - awaitedTimer.until < 0);
         if (isEarlier || callerFailure != null) {
@@ -223,7 +224,6 @@ public final class TaskQueueThread implements EventThread {
     private void runDeferred() {
         for (Runnable task = deferred.poll(); task != null; task = deferred.poll()) {
             task.run();
-            Thread.interrupted(); // An application's callback may have interrupted the thread.
         }
     }
 

@@ -164,7 +164,8 @@ public final class RaftClusterAdmin implements ClusterAdmin {
             if (more[0]) {
                 shrinkLog(future);
             } else {
-                future.complete(null);
+                // A callback that waited for a write on the log thread would block that write.
+                group.thread.execute(() -> future.complete(null));
             }
         });
     }
@@ -192,7 +193,7 @@ public final class RaftClusterAdmin implements ClusterAdmin {
             future.completeExceptionally(new HuckException.Stopped("ERR the node has stopped"));
         } else {
             group.calls.add(future);
-            group.mailbox.post(task);
+            group.mailbox.postWithoutDeferring(task);
         }
         return future;
     }

@@ -68,6 +68,12 @@ class CallerRunsTest {
     }
 
     @Test
+    void interruptByTheTaskDoesNotStayWithTheCaller() {
+        loop.runOrExecute(() -> Thread.currentThread().interrupt());
+        assertFalse(Thread.interrupted());
+    }
+
+    @Test
     void busyThreadRunsTheTaskItselfAfterItsEarlierTasks() throws InterruptedException {
         Semaphore gate = new Semaphore(0);
         loop.execute(gate::acquireUninterruptibly);
@@ -173,6 +179,21 @@ class CallerRunsTest {
         String event = nextEvent();
         gate.release();
         assertEquals("[a, b] on loop", event);
+    }
+
+    @Test
+    void deferringProducerCanWaitForAnItemThatItHasNotDeferred() {
+        CompletableFuture<Thread> handler = new CompletableFuture<>();
+        BatchingQueue<String> queue =
+                BatchingQueue.nonBlocking(loop, 10, items -> handler.complete(Thread.currentThread()));
+        producer.enableDeferring();
+        CompletableFuture<Thread> awaited = CompletableFuture.supplyAsync(
+                () -> {
+                    queue.postWithoutDeferring("a");
+                    return handler.orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
+                },
+                producer::execute);
+        assertSame(loopThread, awaited.join());
     }
 
     @Test
