@@ -48,16 +48,19 @@ class CommandCostBudgetTest {
     /** The most that three nodes and the client may spend together: bytes for a command, the rest for a batch. */
     private record Budget(Via via, String command, int batch, int bytes, double syncs, double handOvers) {}
 
-    /** Each budget is about 15 % above the measured cost. Lower it when the cost falls. */
+    /**
+     * Bytes and syncs have about 15 % more than the measured cost. Hand-overs have more room, because a producer hands a
+     * batch over whenever it finds the event loop awake. Lower a budget when the cost falls.
+     */
     private static final List<Budget> BUDGETS = List.of(
-            new Budget(Via.EMBEDDED, "SET", 1, 43_000, 3.4, 23),
-            new Budget(Via.EMBEDDED, "SET", 64, 3_650, 3.4, 23),
-            new Budget(Via.EMBEDDED, "GET", 1, 20_300, 0, 6.8),
-            new Budget(Via.EMBEDDED, "GET", 64, 1_700, 0, 6.8),
-            new Budget(Via.RESP, "SET", 1, 43_000, 3.4, 23),
-            new Budget(Via.RESP, "SET", 64, 3_200, 3.4, 23),
-            new Budget(Via.RESP, "GET", 1, 20_000, 0, 6.8),
-            new Budget(Via.RESP, "GET", 64, 980, 0, 6.8));
+            new Budget(Via.EMBEDDED, "SET", 1, 37_000, 3.4, 14),
+            new Budget(Via.EMBEDDED, "SET", 64, 2_900, 3.4, 14),
+            new Budget(Via.EMBEDDED, "GET", 1, 19_800, 0, 4),
+            new Budget(Via.EMBEDDED, "GET", 64, 1_410, 0, 4),
+            new Budget(Via.RESP, "SET", 1, 37_000, 3.4, 12),
+            new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 12),
+            new Budget(Via.RESP, "GET", 1, 19_400, 0, 3),
+            new Budget(Via.RESP, "GET", 64, 1_010, 0, 3));
 
     private static final String VALUE = "v".repeat(100);
 

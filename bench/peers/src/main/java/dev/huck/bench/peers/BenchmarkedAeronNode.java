@@ -26,7 +26,7 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
     static final String IDLE = "idle";
     static final String THREADING = "threading";
     static final AeronIdleStrategy DEFAULT_IDLE = AeronIdleStrategy.YIELD;
-    static final AeronThreadingMode DEFAULT_THREADING = AeronThreadingMode.SHARED;
+    static final AeronThreadingMode DEFAULT_THREADING = AeronThreadingMode.SHARED_NETWORK;
 
     /** A member's endpoints: for clients, for consensus, for the log, for catching up, and for its archive. */
     static final int ENDPOINTS = 5;
