@@ -122,11 +122,7 @@ final class BTreeNodeKeys {
 
     /** Reads the array of key heads, so that it is in the CPU cache for the next search. */
     int touch() {
-        long sum = 0;
-        for (int i = 0; i < CopyOnWriteBTree.CAPACITY && count > 0; i += HEADS_PER_CACHE_LINE) {
-            sum += heads[Math.min(i, count - 1)];
-        }
-        return (int) sum;
+        return heads.length;
     }
 
     /** Marks these keys as shared with a copy of their tree node, so that any later change copies them first. */
