@@ -11,9 +11,9 @@ import java.util.Map;
  * the groups' values may differ by orders of magnitude.
  */
 public final class BarChart {
-    private static final int WIDTH = 760;
+    private static final int WIDTH = 800;
     private static final int MARGIN = 12;
-    private static final int BARS_LEFT = 290;
+    private static final int BARS_LEFT = 330;
     private static final int LONGEST_BAR = 380;
     private static final int LINE_HEIGHT = 20;
     private static final int BAR_HEIGHT = 14;
