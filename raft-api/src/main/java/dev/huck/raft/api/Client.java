@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
  * they were sent, and each sees the effects of all earlier commands. Errors are returned as results, not thrown.
  *
  * <p>If no leader is known, as after startup, commands wait for a leader for up to {@link Options#leaderPatience}, then
- * fail with {@code CLUSTERDOWN}. Use {@link ExactlyOnceClient} for safe retries. A client with 4,096 unanswered commands
- * refuses further ones with {@code BUSY}.
+ * fail with {@code CLUSTERDOWN}. Use {@link ExactlyOnceClient} for safe retries. A client refuses commands with
+ * {@code BUSY} while it has 4,096 unanswered commands, or fewer that take up to 16 MiB.
  *
  * <p>Thread-safe. Returned stages are completed on one of the node's threads, so dependent actions must not block.
  * There, {@code join} and {@code get} on an incomplete stage of the same node throw {@link IllegalStateException}.

@@ -231,7 +231,7 @@ public interface Node extends AutoCloseable {
     CompletionStage<Void> transferLeadership();
 
     /**
-     * Transfers leadership to the given voter. Commands that arrive during the transfer wait for its end.
+     * Transfers leadership to the given voter. Writes that arrive meanwhile wait until the transfer has ended.
      *
      * @param idOrAddress the voter
      * @return completed when that voter is the leader; exceptionally with {@link HuckException.NotLeader} if this node

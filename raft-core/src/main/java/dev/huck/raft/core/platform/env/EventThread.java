@@ -26,8 +26,8 @@ public interface EventThread {
     }
 
     /**
-     * Makes a real thread run event loops' batches between its own tasks. Its tasks must then never wait for an event
-     * loop.
+     * Makes a real thread run event loops' batches between its own tasks. A task that waits for an event loop must
+     * then use {@link BatchingQueue#postWithoutDeferring}.
      */
     default void enableDeferring() {}
 

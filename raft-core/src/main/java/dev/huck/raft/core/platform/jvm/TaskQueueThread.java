@@ -18,8 +18,8 @@ import org.slf4j.Logger;
  * An event thread backed by its own daemon thread. Submitting a task takes no lock and wakes the thread only if it
  * sleeps. Without tasks or due timers, the thread sleeps.
  *
- * <p>While the thread sleeps, a caller of {@link #runOrExecute} takes its place for one task. Only one of them runs at a
- * time.
+ * <p>While the thread sleeps, a caller of {@link #runOrExecute} takes its place for one task. Two tasks never run at
+ * the same time.
  *
  * <p>Huck never interrupts the thread, and the thread ignores other interrupts, as they would close the file channels
  * that it uses. The thread ends only when it is closed, whatever a task throws. Neither closing nor surviving a failure
