@@ -7,6 +7,7 @@ import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.raft.api.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -57,12 +58,15 @@ final class LiveRedisImporter {
         } else if (groups.size() > 1) {
             source.servers().forEach(LiveRedisImporter::requireOneDatabase);
         }
+        Optional<String> versionProblem = MigrationSwitchover.versionProblem(source);
+        versionProblem.ifPresent(printer::warn);
+        String switchOption = versionProblem.isEmpty() ? "--switch" : "--finish after you have stopped all writes";
         List<ClusterImport.Task> tasks = new ArrayList<>();
         for (int master = 0; master < source.servers().size(); master++) {
             readers.add(reader(master));
             tasks.add(readers.get(master)::read);
         }
-        tasks.add(this::watch);
+        tasks.add(() -> watch(switchOption));
         try {
             run.copy(tasks, this::acknowledge, this::reportCopying);
         } catch (MigrationException e) {
@@ -169,7 +173,7 @@ final class LiveRedisImporter {
      * Watches the source's slots, and reports the replication lag. The cluster is up to date when it has reached the source's
      * offsets from the previous poll.
      */
-    private void watch() throws InterruptedException {
+    private void watch(String switchOption) throws InterruptedException {
         boolean wasUpToDate = false;
         while (true) {
             source.watch();
@@ -186,8 +190,8 @@ final class LiveRedisImporter {
             }
             boolean isUpToDate = isKnown && behind == 0;
             if (isUpToDate && !wasUpToDate) {
-                printer.print("up to date. To switch over, leave this running, and run the same command with --switch"
-                        + " (and without --replace)");
+                printer.print("up to date. To switch over, leave this running, and run the same command with "
+                        + switchOption + " (and without --replace)");
             } else if (behind > 0 && wasUpToDate) {
                 printer.print("behind by " + count(behind, "byte"));
             } else if (behind > 0) {

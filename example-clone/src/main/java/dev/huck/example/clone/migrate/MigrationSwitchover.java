@@ -3,6 +3,8 @@ package dev.huck.example.clone.migrate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +23,14 @@ final class MigrationSwitchover {
      * value.
      */
     private static final int FENCE_OFFSET = 1_000_000;
+
+    /**
+     * The releases in which the setting also stops scripts, and transactions that were queued earlier: 6.0.17 and later
+     * 6.0, 6.2.7 and later 6.2, and all since 7.0. Release candidates of 7.0 report 6.9, and development builds of any
+     * age report 255.
+     */
+    private static final Pattern FENCEABLE_VERSIONS =
+            Pattern.compile("6\\.0\\.(1[7-9]|[2-9]\\d)|6\\.2\\.([7-9]|[1-9]\\d)|([7-9]|[1-9]\\d)\\.\\d+\\.\\d+");
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
 
@@ -54,7 +64,25 @@ final class MigrationSwitchover {
         printer.print("the cluster has all data of " + source + ", and accepts writes now");
     }
 
+    /** Explains why {@code --switch} could lose writes at the version of one of the servers; empty if it could not. */
+    static Optional<String> versionProblem(SourceMasters source) {
+        for (SourceRedis server : source.servers()) {
+            String version = server.version();
+            if (!FENCEABLE_VERSIONS.matcher(version).matches()) {
+                return Optional.of("--switch can't stop the writes of " + server + ", which reports "
+                        + (version.isEmpty() ? "no version" : "version " + version) + ": only the releases of Redis"
+                        + " since 6.0.17, 6.2.7 and 7.0 are known to apply " + FENCE_SETTING + " to scripts. Stop all"
+                        + " clients that write, then use --finish");
+            }
+        }
+        return Optional.empty();
+    }
+
     void run() throws InterruptedException {
+        Optional<String> problem = versionProblem(source);
+        if (problem.isPresent()) {
+            throw new MigrationException(problem.get());
+        }
         for (SourceRedis server : source.servers()) {
             fences.add(new Fence(server, fence(server)));
             int otherReplicas = server.info().replicas() - 1;

@@ -22,7 +22,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     /** The length of the marker that ends a dump whose size was not announced. */
     private static final int EOF_MARK_BYTES = 40;
 
-    private static final String VALKEY_VERSION = "9.0.0";
+    private static final String VALKEY_VERSION = "9.2.0";
 
     private static final Object[] PING = {ascii("PING")};
 

@@ -87,10 +87,15 @@ final class SourceRedis {
         }
     }
 
+    /** Returns the version of Redis that the server reports, which for Valkey is 7.2.4; empty if it reports none. */
+    String version() {
+        return info("server").getOrDefault("redis_version", "");
+    }
+
     /** Returns the source code of each function library. Redis before 7.0 has none. */
     Set<String> libraries() {
         Set<String> libraries = new HashSet<>();
-        if (!info("server").getOrDefault("redis_version", "").matches("[1-6]\\..*")) {
+        if (!version().matches("[1-6]\\..*")) {
             for (Result library : ((Result.Array) call("FUNCTION", "LIST", "WITHCODE")).elements()) {
                 List<Result> fields = ((Result.Array) library).elements();
                 libraries.add(fields.get(fields.size() - 1).asString());

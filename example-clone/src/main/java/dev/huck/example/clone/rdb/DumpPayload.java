@@ -54,7 +54,8 @@ public final class DumpPayload {
         ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
         Crc64 checksum = new Crc64();
         checksum.add(payload, 0, payload.length - Long.BYTES);
-        return RdbFile.isKnown(version(payload)) && in.getLong(payload.length - Long.BYTES) == checksum.sum();
+        return RdbVersion.isKnownToEarlierReleases(version(payload))
+                && in.getLong(payload.length - Long.BYTES) == checksum.sum();
     }
 
     private static int version(byte[] payload) {

@@ -17,14 +17,15 @@ public final class RdbFile {
 
     private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
     private static final int HEADER_LENGTH = 9;
-    /** The RDB version of Redis 8.8, the newest that can be read. */
-    private static final int MAX_REDIS_VERSION = 14;
-    /** The RDB version of Valkey 9. */
-    static final int VALKEY_VERSION = 80;
+    /** The start of a file that Valkey 9.2 has compressed as a whole. */
+    private static final String COMPRESSED_HEADER = "VCS";
 
-    private static final int FIRST_WITH_CHECKSUM = 5;
+    /** Value types are numbered up from 0, and opcodes down from 255. */
+    private static final int MAX_VALUE_TYPE = 127;
 
     // The opcodes that can appear in place of a value type.
+    private static final int HASH_TEMPLATE = 242;
+    private static final int KEY_METADATA_OR_SLOT_IMPORT = 243;
     private static final int SLOT = 244;
     private static final int EARLY_LIBRARY = 246;
     private static final int MODULE_AUX = 247;
@@ -65,10 +66,6 @@ public final class RdbFile {
 
     private RdbFile() {}
 
-    static boolean isKnown(int version) {
-        return version <= MAX_REDIS_VERSION || version == VALKEY_VERSION;
-    }
-
     /**
      * Reads an RDB file without reading past its end. The checksum is verified only after the sink has received all
      * data.
@@ -76,6 +73,7 @@ public final class RdbFile {
     public static void read(InputStream bytes, RdbFileSink sink) throws IOException {
         RdbInput in = new RdbInput(bytes);
         int version = version(in);
+        RdbValueReader values = new RdbValueReader(in, sink, version);
         int database = 0;
         long deadline = NO_DEADLINE;
         for (int type = in.readByte(); type != END; type = in.readByte()) {
@@ -94,28 +92,52 @@ public final class RdbFile {
                 case SIZES -> skipNumbers(in, 2);
                 case SLOT -> skipNumbers(in, 3);
                 case AUX -> sink.auxField(text(in.string()), text(in.string()));
+                case HASH_TEMPLATE -> {
+                    if (version != RdbVersion.REDIS_8_10) {
+                        throw unknownOpcode(type);
+                    }
+                    values.readTemplate();
+                }
+                case KEY_METADATA_OR_SLOT_IMPORT ->
+                    throw RdbException.unsupported(
+                            RdbVersion.isValkey(version)
+                                    ? "a dump of a node that is importing slots: wait until the slots have moved"
+                                    : "the metadata that a module has attached to a key: remove the metadata, or delete"
+                                            + " such keys at the source");
                 default -> {
-                    key(in, version, type, database, deadline, sink);
+                    if (type > MAX_VALUE_TYPE) {
+                        throw unknownOpcode(type);
+                    }
+                    key(in, values, type, database, deadline, sink);
                     deadline = NO_DEADLINE;
                 }
             }
         }
         long expected = in.checksum();
-        long found = version < FIRST_WITH_CHECKSUM ? 0 : in.littleEndian(Long.BYTES);
+        long found = version < RdbVersion.FIRST_WITH_CHECKSUM ? 0 : in.littleEndian(Long.BYTES);
         if (found != 0 && found != expected) { // Redis writes a zero checksum if checksums are disabled.
             throw RdbException.damaged("its checksum is wrong");
         }
     }
 
+    private static RdbException unknownOpcode(int opcode) {
+        return RdbException.damaged("a record with the unknown opcode " + opcode
+                + "; if a fork of Redis wrote the dump, copy the keys with DUMP and RESTORE");
+    }
+
     private static int version(RdbInput in) throws IOException {
-        Matcher header = HEADER.matcher(text(in.bytes(HEADER_LENGTH)));
-        if (!header.matches()) {
+        String start = text(in.bytes(HEADER_LENGTH));
+        Matcher header = HEADER.matcher(start);
+        if (start.startsWith(COMPRESSED_HEADER)) {
+            throw RdbException.unsupported("a dump that is compressed as a whole: send Valkey CONFIG SET rdbcompression"
+                    + " yes, then SAVE or BGREWRITEAOF");
+        } else if (!header.matches()) {
             throw RdbException.damaged("it does not begin as a dump of Redis or Valkey does");
         }
         int version = Integer.parseInt(header.group(1));
-        if (!isKnown(version)) {
+        if (!RdbVersion.isKnown(version)) {
             throw RdbException.unsupported(
-                    "a dump of format " + version + ": it reads those of Redis up to 8.8 and of Valkey up to 9");
+                    "a dump of format " + version + ": it reads those of Redis up to 8.10 and of Valkey up to 9.2");
         }
         return version;
     }
@@ -146,12 +168,12 @@ public final class RdbFile {
         }
     }
 
-    private static void key(RdbInput in, int version, int type, int database, long deadline, RdbFileSink sink)
+    private static void key(RdbInput in, RdbValueReader values, int type, int database, long deadline, RdbFileSink sink)
             throws IOException {
         byte[] key = in.string();
         sink.begin(database, key, deadline);
         try {
-            new RdbValueReader(in, sink, version).read(type);
+            values.read(type);
         } catch (RdbException e) {
             throw e.at("key '" + text(key) + "' of database " + database);
         }

@@ -30,12 +30,19 @@ public final class RdbType {
     /** A hash with field TTLs, in two different layouts: of Valkey 9, and of a release candidate of Redis 7.4. */
     static final int EARLY_EXPIRING_HASH = 22;
 
+    /** Valkey's types after {@link #EARLY_EXPIRING_HASH} have nothing in common with those of Redis. */
+    static final int VALKEY_PATH_HASH = 23;
+
     static final int EARLY_EXPIRING_HASH_LISTPACK = 23;
     public static final int EXPIRING_HASH = 24;
     static final int EXPIRING_HASH_LISTPACK = 25;
     static final int STREAM_OF_8_6 = 26;
     static final int STREAM_OF_8_8 = 27;
     static final int ARRAY = 28;
+    static final int TEMPLATE_LISTPACK = 29;
+    static final int TEMPLATE_LISTPACK_BY_ID = 30;
+    static final int TEMPLATE_ARRAY = 31;
+    static final int TEMPLATE_ARRAY_BY_ID = 32;
 
     /** The opcode of a function library, which is not a value type. */
     public static final int LIBRARY = 245;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Reads a value in any RDB encoding of Redis 2.6 to 8.8 or of Valkey, and passes it to a sink element by element. */
+/** Reads a value in any RDB encoding of Redis 2.6 to 8.10 or of Valkey, and passes it to a sink element by element. */
 final class RdbValueReader {
     /** A quicklist node is either one large element or a listpack. */
     private static final int PLAIN_NODE = 1;
@@ -20,6 +20,7 @@ final class RdbValueReader {
     private final RdbInput in;
     private final RdbValueSink sink;
     private final int version;
+    private final HashTemplateReader templates;
 
     /** Reads one element or one pair of a collection. */
     private interface ElementReader {
@@ -30,9 +31,21 @@ final class RdbValueReader {
         this.in = in;
         this.version = version;
         this.sink = sink;
+        templates = new HashTemplateReader(in);
+    }
+
+    /** Reads a hash template, to which later values may refer. */
+    void readTemplate() throws IOException {
+        templates.readTemplate();
     }
 
     void read(int type) throws IOException {
+        // Valkey 9.0 has no such types either, but a logged RESTORE of its format must keep its result.
+        if (version == RdbVersion.VALKEY_9_2 && type >= RdbType.VALKEY_PATH_HASH) {
+            throw type == RdbType.VALKEY_PATH_HASH
+                    ? RdbException.unsupported("a path hash: delete the key at the source, or store it as hashes")
+                    : unknownType(type);
+        }
         switch (type) {
             case RdbType.STRING -> sink.string(string());
             case RdbType.LIST -> repeat(() -> sink.element(string()));
@@ -63,15 +76,29 @@ final class RdbValueReader {
                     RdbType.EARLY_EXPIRING_HASH_LISTPACK,
                     RdbType.EXPIRING_HASH,
                     RdbType.EXPIRING_HASH_LISTPACK -> expiringHash(type);
-            default -> throw RdbException.damaged("a value of the unknown type " + type);
+            case RdbType.TEMPLATE_LISTPACK,
+                    RdbType.TEMPLATE_LISTPACK_BY_ID,
+                    RdbType.TEMPLATE_ARRAY,
+                    RdbType.TEMPLATE_ARRAY_BY_ID -> {
+                if (version != RdbVersion.REDIS_8_10) {
+                    throw unknownType(type);
+                }
+                templates.readHash(type, sink);
+            }
+            default -> throw unknownType(type);
         }
+    }
+
+    private static RdbException unknownType(int type) {
+        return RdbException.damaged("a value of the unknown type " + type
+                + "; if the source can read the key, delete it there, or store it as another type");
     }
 
     private void expiringHash(int type) throws IOException {
         if (!sink.acceptsExpiringFields()) {
             throw RdbException.unsupported("a hash whose fields expire: send HPERSIST for them to the source");
         }
-        if (type == RdbType.EARLY_EXPIRING_HASH && version == RdbFile.VALKEY_VERSION) {
+        if (type == RdbType.EARLY_EXPIRING_HASH && RdbVersion.isValkey(version)) {
             repeat(() -> field(string(), string(), in.littleEndian(Long.BYTES), RdbFile.NO_DEADLINE));
             return;
         }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a switchover that fails after it has stopped the application's writes. Both servers are mocks, so that the
@@ -30,6 +32,7 @@ class MigrationSwitchoverTest {
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
+    private volatile String version = "7.0.0";
     private volatile int replicas = 1;
     private volatile int replicasToWrite = 2;
     private volatile String printedBeforeTheStop = "";
@@ -100,6 +103,38 @@ class MigrationSwitchoverTest {
         assertTrue(isStopped());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"5.0.14", "6.0.9", "6.0.16", "6.1.240", "6.2.6", "6.3.4", "6.9.240", "255.255.255", "x", ""})
+    void sourceWhoseScriptsMayIgnoreTheFenceIsLeftAloneAndNeedsFinish(String reported) throws Exception {
+        version = reported;
+        assertFailsWith("Stop all clients that write, then use --finish");
+        assertFalse(isStopped());
+        run(MigrationSwitchover::finish);
+        assertTrue(isOpened);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6.0.17", "6.0.20", "6.2.7", "6.2.14", "7.2.4", "8.10.0", "10.0.0"})
+    void sourceWhoseScriptsObeyTheFenceIsSwitched(String reported) throws Exception {
+        version = reported;
+        run();
+        assertTrue(isOpened && isStopped());
+    }
+
+    @Test
+    void oneOldMasterPreventsTheFenceAtAllMasters() throws Exception {
+        try (ServerSocket recent = listen(this::source);
+                ServerSocket old = listen(command -> source(command).replace(version, "6.2.6"))) {
+            SourceMasters masters =
+                    new SourceMasters(List.of(new SourceRedis(at(recent)), new SourceRedis(at(old))), null);
+            String message = assertThrows(MigrationException.class, switchover(masters, List.of())::run)
+                    .getMessage();
+            assertTrue(message.contains(at(old) + ", which reports version 6.2.6"), message);
+            assertFalse(isStopped());
+        }
+    }
+
     private void assertFailsWith(String text) {
         boolean wasOpened = isOpened;
         String message = assertThrows(MigrationException.class, this::run).getMessage();
@@ -107,15 +142,24 @@ class MigrationSwitchoverTest {
         assertEquals(wasOpened, isOpened);
     }
 
+    private interface Mode {
+        void run(MigrationSwitchover switchover) throws InterruptedException;
+    }
+
+    private MigrationSwitchover switchover(SourceMasters source, List<MigrationTargetClient> groups) {
+        return new MigrationSwitchover(
+                source, groups, new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)));
+    }
+
     private void run() throws Exception {
+        run(MigrationSwitchover::run);
+    }
+
+    private void run(Mode mode) throws Exception {
         try (ServerSocket source = listen(this::source);
                 ServerSocket node = listen(this::node)) {
             MigrationTargetClient cluster = new MigrationTargetClient(List.of(at(node)), line -> {});
-            new MigrationSwitchover(
-                            SourceMasters.find(new SourceRedis(at(source))),
-                            List.of(cluster),
-                            new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)))
-                    .run();
+            mode.run(switchover(SourceMasters.find(new SourceRedis(at(source))), List.of(cluster)));
         }
     }
 
@@ -132,7 +176,7 @@ class MigrationSwitchoverTest {
             return OK;
         }
         return command.startsWith("INFO")
-                ? "+role:master\nconnected_slaves:" + replicas
+                ? "+role:master\nconnected_slaves:" + replicas + (version.isEmpty() ? "" : "\nredis_version:" + version)
                 : "*2\r\n+setting\r\n+" + replicasToWrite;
     }
 
