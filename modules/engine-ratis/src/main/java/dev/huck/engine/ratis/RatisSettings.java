@@ -31,6 +31,7 @@ final class RatisSettings {
     private static final int MAX_ENTRIES_PER_APPEND = 4;
     private static final long HEAP_PER_OUTSTANDING_APPEND = 16 * MEGABYTE;
     private static final int CACHED_SEGMENTS = 3;
+    private static final int HEAP_PER_SEGMENT_BYTE = 64;
     private static final long MIN_SEGMENT_BYTES = 16 << 10;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
     private static final long REPLICA_PREALLOCATED_BYTES = 256 << 10;
@@ -76,18 +77,18 @@ final class RatisSettings {
     }
 
     /**
-     * Changes the properties before a replica of a further group is added. Its log gets small segments, because Ratis caches
-     * and purges whole segments. The limits on transfers are the server's, so a state on disk lowers them for all groups.
+     * Changes the properties before a replica of a further group is added. Its log gets small segments.
+     * The limits on transfers are the server's, so a state on disk lowers them for all groups.
      */
     static void configureReplica(Options options, RaftProperties properties, boolean isOnDisk) {
         if (isOnDisk) {
             configureStateOnDisk(options, properties);
         }
-        long segment = Math.min(
-                Runtime.getRuntime().maxMemory() / 512, options.snapshotEveryBytes() / ReplicaMemoryLimit.MAX_REPLICAS);
-        segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
+        limitSegments(
+                properties,
+                Math.min(
+                        Runtime.getRuntime().maxMemory() / 512,
+                        options.snapshotEveryBytes() / ReplicaMemoryLimit.MAX_REPLICAS));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(REPLICA_PREALLOCATED_BYTES));
     }
 
@@ -96,12 +97,11 @@ final class RatisSettings {
         return options.maxCommandBytes() + ENTRY_OVERHEAD_BYTES + MEGABYTE;
     }
 
-    /** Adds what a state on disk needs: buffers that fit into a small heap. Ratis caches and purges whole segments. */
+    /** Adds what a state on disk needs: buffers that fit into a small heap. */
     static void configureStateOnDisk(Options options, RaftProperties properties) {
-        long segment = Math.min(Runtime.getRuntime().maxMemory() / 64, options.snapshotEveryBytes());
-        segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, segment));
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
+        limitSegments(
+                properties,
+                Math.min(Runtime.getRuntime().maxMemory() / HEAP_PER_SEGMENT_BYTE, options.snapshotEveryBytes()));
         // A follower that catches up holds all unanswered appends in its heap, which is taken to be like the leader's.
         long appends = Runtime.getRuntime().maxMemory() / HEAP_PER_OUTSTANDING_APPEND;
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(
@@ -148,8 +148,16 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(writeBufferBytes(options)));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));
+        limitSegments(properties, Runtime.getRuntime().maxMemory() / HEAP_PER_SEGMENT_BYTE);
         // A frame of the relay holds a whole reply, which may be larger than any entry.
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
+    }
+
+    /** Ratis caches and purges whole segments, so their size decides how much heap and disk a log takes. */
+    private static void limitSegments(RaftProperties properties, long bytes) {
+        long segment = Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, bytes));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
     }
 
     private static TimeDuration of(Duration time) {
