@@ -30,7 +30,9 @@ final class NodeIdentityFile implements GroupIdentity {
     enum JoinMode {
         CREATED,
         JOINED,
-        LEARNER
+        LEARNER,
+        /** The node joins as a learner, and will promote itself. Then the mode becomes {@link #LEARNER}. */
+        STAGING
     }
 
     private final Path directory;
@@ -72,7 +74,7 @@ final class NodeIdentityFile implements GroupIdentity {
         boolean hasGroups = lines.size() == 5 && lines.get(4).equals(GROUPS_LINE);
         if ((lines.size() != 4 && !hasGroups)
                 || !lines.get(0).equals(RatisEngine.NAME)
-                || !lines.get(3).matches("created|joined|learner")) {
+                || !lines.get(3).matches("created|joined|learner|staging")) {
             throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
         }
         if (lines.get(2).equals("-")) {

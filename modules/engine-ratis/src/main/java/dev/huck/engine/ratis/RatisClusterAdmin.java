@@ -148,7 +148,8 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
 
     @Override
     public long catchUpIndex() {
-        if (catchUpIndex == Long.MAX_VALUE) {
+        // A node that is about to vote is not ready yet, so that an operator can count on its vote.
+        if (catchUpIndex == Long.MAX_VALUE && folder.origin() != NodeIdentityFile.JoinMode.STAGING) {
             long committed = leaderCommitIndex();
             if (committed > 0) {
                 catchUpIndex = committed;

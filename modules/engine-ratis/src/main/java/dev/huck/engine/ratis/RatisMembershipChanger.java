@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
 final class RatisMembershipChanger {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long RETRY_NANOS = 200_000_000L;
+    private static final long PROMOTION_INTERVAL_NANOS = 20_000_000L;
     private static final Set<Kind> STEPS_WITHOUT_INVITATION = Set.of(Kind.REMOVE, Kind.DEMOTE, Kind.MOVE);
 
     private final EventThread thread;
@@ -152,7 +154,7 @@ final class RatisMembershipChanger {
     private boolean requestJoin(NodeIdentityFile file) throws IOException {
         if (ratis.hasLeftCluster()) {
             throw new HuckException.Stopped("ERR Ratis has ended the join, because the leader was silent for an"
-                    + " election timeout: start this node again, with --learner or with longer election timeouts");
+                    + " election timeout: start this node again");
         }
         IOException last = new IOException("no member has answered");
         for (String address : options.join().orElse("").split(",")) {
@@ -166,11 +168,11 @@ final class RatisMembershipChanger {
                 refuseDuplicateIdOrAddress(folder.name(), members.keySet());
                 requireSupportOfVersionInUse(info);
                 if (folder.cluster() == null) {
-                    boolean isLearner = options.learner() || hasEnoughVoters(address.strip(), group, members);
-                    file.setCluster(group.getGroupId().getUuid(), origin(isLearner));
+                    file.setCluster(
+                            group.getGroupId().getUuid(), options.learner() ? JoinMode.LEARNER : JoinMode.STAGING);
                     ratis.joinCluster(group.getGroupId().getUuid());
                 }
-                members.putIfAbsent(folder.name(), options.learner() || folder.origin() == JoinMode.LEARNER);
+                members.putIfAbsent(folder.name(), options.learner() || folder.origin() != JoinMode.JOINED);
                 try {
                     check(setConfiguration(group, members));
                 } catch (IOException e) {
@@ -185,10 +187,49 @@ final class RatisMembershipChanger {
         throw last;
     }
 
+    /**
+     * Makes a node that has joined as {@link JoinMode#STAGING} a voter, as soon as its state machine has loaded the cluster's
+     * state. Ratis itself would only wait for the node's log. Called after {@link #join}.
+     */
+    void promoteWhenLoaded(NodeIdentityFile file, LongSupplier appliedIndex) {
+        thread.schedule(PROMOTION_INTERVAL_NANOS, () -> {
+            if (file.origin() != JoinMode.STAGING || closed) {
+                return;
+            }
+            try {
+                if (isMember() && hasAppliedMembers(appliedIndex.getAsLong())) {
+                    promoteIfWanted();
+                    file.setCluster(file.cluster(), JoinMode.LEARNER);
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("this node can't become a voter yet", e);
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+            promoteWhenLoaded(file, appliedIndex);
+        });
+    }
+
+    private boolean hasAppliedMembers(long appliedIndex) {
+        return ratis.queryDivision(own -> appliedIndex > own.getRaftConf().getLogEntryIndex())
+                .orElse(false);
+    }
+
+    private void promoteIfWanted() throws IOException {
+        RaftGroup group = group();
+        Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
+        if (!options.learner() && !hasEnoughVoters(group, members) && members.replace(folder.name(), true, false)) {
+            check(setConfiguration(group, members));
+        }
+    }
+
     /** A cluster with groups promotes this node if it needs another voter, but could never demote it. */
-    private boolean hasEnoughVoters(String member, RaftGroup group, Map<RatisMemberId, Boolean> members) {
+    private boolean hasEnoughVoters(RaftGroup group, Map<RatisMemberId, Boolean> members) throws IOException {
+        RaftPeerId leader = ratis.leader();
+        if (leader == null) {
+            throw new IOException("no leader is known");
+        }
         return Collections.frequency(members.values(), false) >= GroupDirectory.MAX_VOTERS
-                && ratis.server().hasGroups(member, group.getGroupId());
+                && ratis.server().hasGroups(RatisMemberId.of(leader).address(), group.getGroupId());
     }
 
     /** Asks the leader of the given member, because a follower may lag behind. */

@@ -224,6 +224,7 @@ final class RatisNode extends AbstractNode {
         if (options.join().isPresent()) {
             changes.join(file, this::fail);
         }
+        changes.promoteWhenLoaded(file, machine::appliedIndex);
     }
 
     private void startReplica(ReplicaIdentityFile file, boolean isNew) throws IOException {

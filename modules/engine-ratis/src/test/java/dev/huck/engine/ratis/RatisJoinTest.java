@@ -11,15 +11,24 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.engine.ratis.RatisNodeTest.CounterState;
+import dev.huck.harness.Await;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException.StartFailed;
 import dev.huck.raft.api.HuckException.Stopped;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.Snapshot;
+import java.io.DataInput;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +73,7 @@ class RatisJoinTest {
             String unusedAddress = "127.0.0.1:" + FreeRatisPorts.next();
             try (Node third = startMember(options("c", "c").join(unusedAddress + "," + learner.address()))) {
                 assertEquals(List.of("a", "b", "c"), ids(third));
-                assertEquals(2, voters(third));
+                Await.until("c votes", () -> voters(third) == 2);
             }
         }
     }
@@ -138,6 +147,51 @@ class RatisJoinTest {
             assertRejected("ERR invalid address 'nonsense'", first, add("nonsense"));
             assertEquals(List.of("a"), ids(first));
         }
+    }
+
+    @Test
+    void joiningNodeVotesOnlyAfterItHasLoadedItsSnapshot() throws Exception {
+        CountDownLatch mayLoad = new CountDownLatch(1);
+        try (Node first = startMember(options("a", "a"))) {
+            first.snapshot().toCompletableFuture().join();
+            Options joining = options("b", "b").join(first.address()).build();
+            try (Node second = Node.open(joining, () -> loadingAfter(mayLoad))) {
+                try {
+                    Await.until("b is a member", () -> ids(first).size() == 2);
+                    assertTrue(sendCommand(first, "add") > 0);
+                    assertEquals(1, voters(first));
+                } finally {
+                    mayLoad.countDown();
+                }
+                Await.until("b votes", () -> voters(second) == 2);
+            }
+        }
+    }
+
+    /** Returns a counter whose {@link Machine#restore} waits for a latch. */
+    private static Machine loadingAfter(CountDownLatch mayLoad) {
+        Machine counter = CounterState.machine();
+        return new Machine() {
+            @Override
+            public void command(Applier applier, Command command) {
+                counter.command(applier, command);
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return counter.snapshot();
+            }
+
+            @Override
+            public void restore(DataInput in) throws IOException {
+                try {
+                    mayLoad.await();
+                } catch (InterruptedException e) {
+                    throw new InterruptedIOException();
+                }
+                counter.restore(in);
+            }
+        };
     }
 
     @Test

@@ -44,7 +44,10 @@ class RatisVotersTest {
         }
         Node node = Node.open(options.build(), CloneMachine::new);
         nodes.add(node);
-        Await.until(id + " has joined", () -> RatisTestNodes.members(node).size() == nodes.size());
+        Await.until(
+                id + " has joined",
+                () -> RatisTestNodes.members(node).size() == nodes.size()
+                        && RatisTestNodes.voters(node) == Math.min(5, nodes.size()));
         return node;
     }
 
