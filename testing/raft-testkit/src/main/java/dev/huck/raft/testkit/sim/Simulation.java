@@ -217,7 +217,8 @@ public final class Simulation {
     }
 
     private void runWithFaults() {
-        faults.start();
+        StatusAfterFaultCheck status = new StatusAfterFaultCheck(world, cluster);
+        faults.start(application instanceof GroupRegisterApplication ? status::onFault : () -> {});
         long end = world.now() + chaosNanos;
         cluster.faultsEndAt(end);
         while (world.now() < end && world.events() < MAX_EVENTS && world.step()) {}

@@ -33,6 +33,7 @@ public final class FaultScheduler {
     private final ReplicaFaultInjector replicas;
     private final SimApplication application;
     private final List<String> injectedFaults = new ArrayList<>();
+    private Runnable afterFault = () -> {};
     private boolean over;
 
     public FaultScheduler(
@@ -59,7 +60,9 @@ public final class FaultScheduler {
         return groupOperator;
     }
 
-    public void start() {
+    /** @param afterFault called after each fault */
+    public void start(Runnable afterFault) {
+        this.afterFault = afterFault;
         if (profile.hasGroups && profile.placement.createsGroups()) {
             groupOperator.start();
         }
@@ -92,6 +95,7 @@ public final class FaultScheduler {
                     if (inject(kind, random)) {
                         profile.happened(kind);
                     }
+                    afterFault.run();
                 }
                 scheduleNext(kind, occurrence + 1);
             }
