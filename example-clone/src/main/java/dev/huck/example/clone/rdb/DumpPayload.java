@@ -46,16 +46,21 @@ public final class DumpPayload {
         return bytes.toByteArray();
     }
 
-    /** Whether the payload has a known RDB version and a correct checksum. */
-    public static boolean isIntact(byte[] payload) {
+    private static boolean isIntact(byte[] payload, boolean acceptsRedis810) {
         if (payload.length < FOOTER) {
             return false;
         }
         ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
+        long stored = in.getLong(payload.length - Long.BYTES);
+        int version = version(payload);
+        if (acceptsRedis810 ? !RdbVersion.isKnown(version) : !RdbVersion.isKnownToEarlierReleases(version)) {
+            return false;
+        } else if (stored == 0 && version == RdbVersion.REDIS_8_10) {
+            return true; // Redis replicates HIMPORT SET as a RESTORE without a checksum.
+        }
         Crc64 checksum = new Crc64();
         checksum.add(payload, 0, payload.length - Long.BYTES);
-        return RdbVersion.isKnownToEarlierReleases(version(payload))
-                && in.getLong(payload.length - Long.BYTES) == checksum.sum();
+        return stored == checksum.sum();
     }
 
     private static int version(byte[] payload) {
@@ -92,9 +97,13 @@ public final class DumpPayload {
         }
     }
 
-    /** Throws the error that Redis gives if the payload is corrupt or has an unknown version. */
-    public static void checkIntact(byte[] payload) {
-        if (!isIntact(payload)) {
+    /**
+     * Throws the error that Redis gives if the payload is corrupt or has an unknown version.
+     *
+     * @param acceptsRedis810 whether the versions of Redis 8.10 and Valkey 9.2 count as known
+     */
+    public static void checkIntact(byte[] payload, boolean acceptsRedis810) {
+        if (!isIntact(payload, acceptsRedis810)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
     }

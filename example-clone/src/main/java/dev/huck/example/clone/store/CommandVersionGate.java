@@ -63,6 +63,11 @@ public final class CommandVersionGate {
         return context instanceof WriteContext write && write.version() < REDIS_7_4_VERSION;
     }
 
+    /** Whether a log entry may restore a payload of Redis 8.10 or Valkey 9.2, which earlier command versions refuse. */
+    public static boolean acceptsRedis810Payloads(WriteContext context) {
+        return context.version() >= NODE_LIMITS_VERSION;
+    }
+
     /** Whether the command version of a log entry does not have a command of this name. */
     public static boolean lacksCommand(WriteContext context, Command command) {
         return isBeforeRedis74(context)

@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbException;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.KeyAccessStats;
@@ -115,9 +116,11 @@ public final class DumpRestoreCommands {
         long now = ExpiryIndex.now(context);
         long deadline =
                 ttl == 0 ? ExpiryIndex.NONE : options.isAbsolute ? ttl : now + Math.min(ttl, Long.MAX_VALUE - now);
+        byte[] payload = command.bytes(2);
+        DumpPayload.checkIntact(payload, CommandVersionGate.acceptsRedis810Payloads(context));
         RestoredValueBuilder builder = new RestoredValueBuilder(context, database.elements());
         long before = database.estimatedBytes();
-        StoredValue value = read(command.bytes(2), builder).withDeadline(deadline);
+        StoredValue value = read(payload, builder).withDeadline(deadline);
         try {
             // The elements of the restored value are already included in the data size.
             database.memoryGuard().checkFurtherGrowth(database.estimatedBytes() - before, value.content().length);
@@ -137,7 +140,6 @@ public final class DumpRestoreCommands {
     }
 
     private StoredValue read(byte[] payload, RestoredValueBuilder builder) {
-        DumpPayload.checkIntact(payload);
         try {
             DumpPayload.read(payload, database.memoryGuard().maxStringBytes(), builder);
             return builder.value();

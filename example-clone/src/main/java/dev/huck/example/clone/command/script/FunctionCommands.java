@@ -11,6 +11,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.spi.ScriptEngine.Function;
@@ -104,6 +105,9 @@ final class FunctionCommands {
         libraries.check(FunctionLibrary.LibraryHeader.of(source).name(), replaces);
         FunctionLibrary library = scripts.library(source, ScriptCommands.revision(context));
         libraries.add(List.of(library), replaces, false);
+        scripts.recentChanges()
+                .onChanged(
+                        library.name(), command, new Result.Bulk(library.name().getBytes(StandardCharsets.UTF_8)));
         reply.text(library.name());
     }
 
@@ -111,11 +115,13 @@ final class FunctionCommands {
         if (!libraries.remove(command.string(1))) {
             throw new CommandException("ERR Library not found");
         }
+        scripts.recentChanges().onChanged(command.string(1), command, new Result.Simple("OK"));
         reply.ok();
     }
 
     private void flush(WriteContext context, Command command, Reply reply) {
         libraries.clear();
+        scripts.recentChanges().onAllChanged(command);
         reply.ok();
     }
 
@@ -201,13 +207,15 @@ final class FunctionCommands {
     private void restore(WriteContext context, Command command, Reply reply) throws IOException {
         CommandVersionGate.requireScripts(context.version(), command);
         List<FunctionLibrary> restored = new ArrayList<>();
-        for (byte[] source : FunctionDumpFormat.read(command.bytes(1), memoryGuard.maxStringBytes())) {
+        for (byte[] source : FunctionDumpFormat.read(
+                command.bytes(1), memoryGuard.maxStringBytes(), CommandVersionGate.acceptsRedis810Payloads(context))) {
             restored.add(scripts.library(source, ScriptCommands.revision(context)));
         }
         libraries.add(
                 restored,
                 command.count() > 2 && command.is(2, "replace"),
                 command.count() > 2 && command.is(2, "flush"));
+        scripts.recentChanges().onAllChanged(command);
         reply.ok();
     }
 }

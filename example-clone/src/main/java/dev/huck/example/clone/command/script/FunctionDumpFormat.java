@@ -24,8 +24,8 @@ final class FunctionDumpFormat {
     }
 
     /** Returns the source code of each library in a dump. */
-    static List<byte[]> read(byte[] dump, long maxBytes) {
-        DumpPayload.checkIntact(dump);
+    static List<byte[]> read(byte[] dump, long maxBytes, boolean acceptsRedis810) {
+        DumpPayload.checkIntact(dump, acceptsRedis810);
         RdbInput in = DumpPayload.content(dump, maxBytes);
         List<byte[]> sources = new ArrayList<>();
         try {
