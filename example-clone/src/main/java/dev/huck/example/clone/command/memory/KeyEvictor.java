@@ -215,7 +215,7 @@ public final class KeyEvictor {
         return victim;
     }
 
-    /** Estimates when the next key that LRU evicts was last used. Changes no state, so each node may ask at any time. */
+    /** Estimates when the next keys that LRU evicts were last used. Changes no state, so each node may ask at any time. */
     long oldestAccessMillis() {
         ReplicatedSettings settings = database.settings();
         long count = settings.maxMemory() != 0 && settings.policy().tracksAccess && !settings.policy().isLfu
@@ -224,7 +224,9 @@ public final class KeyEvictor {
         long samples = Math.min(count, AGE_SAMPLES);
         return LongStream.range(0, samples)
                 .map(i -> accessOf(nth(i * count / samples)).millis())
-                .min()
+                .sorted()
+                .skip(samples / 8) // A few stale keys must not make a shard evict its new ones too.
+                .findFirst()
                 .orElse(MemorySharing.NO_ACCESS_TIME);
     }
 
