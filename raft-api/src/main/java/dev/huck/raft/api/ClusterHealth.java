@@ -34,7 +34,7 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups) {
 
     /** What can be wrong with a group, the worst first. */
     public enum Problem {
-        /** The group has no leader with a quorum, so it serves neither writes nor linearizable reads. An election among a
+        /** The group has no leader with a quorum, or no replica that accepts clients, so it serves neither writes nor linearizable reads. An election among a
          * running majority counts only after three election timeouts, and at least three seconds. */
         UNAVAILABLE,
         /** The group has fewer healthy voters than it should have. */

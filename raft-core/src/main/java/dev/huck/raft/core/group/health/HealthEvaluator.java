@@ -112,11 +112,16 @@ record HealthEvaluator(
                 .toList();
 
         List<Problem> problems = new ArrayList<>();
-        if (leader.isEmpty()
-                && !mayBeLedByOlderNode
-                && (overdue.contains(name)
-                        || (record != null && record.isRestoring())
-                        || !isMajority(voters, this::isUp))) {
+        // Replicas that join or leave may form a quorum, but serve no clients.
+        boolean isUnreachable = leader.isPresent()
+                && record != null
+                && record.voters().stream().noneMatch(node -> replicas.containsKey(node) || olderNodes.contains(node));
+        if (isUnreachable
+                || (leader.isEmpty()
+                        && !mayBeLedByOlderNode
+                        && (overdue.contains(name)
+                                || (record != null && record.isRestoring())
+                                || !isMajority(voters, this::isUp)))) {
             problems.add(Problem.UNAVAILABLE);
         }
         if (healthy.size() < (record == null ? voters.size() : record.wantedReplicas())) {
