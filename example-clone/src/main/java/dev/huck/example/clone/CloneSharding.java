@@ -3,6 +3,7 @@ package dev.huck.example.clone;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.memory.GrantedMemory;
 import dev.huck.example.clone.command.script.ScriptCommands;
+import dev.huck.example.clone.command.stream.XreadPositions;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
@@ -16,11 +17,15 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.IncrementalSharding;
 import dev.huck.raft.api.internal.MemorySharing;
+import dev.huck.raft.api.internal.ResendableBlocking;
+import dev.huck.raft.api.internal.ShardedScripts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Lets the clone be sharded, and share a node's memory with other groups. Its shared state is its settings, its loaded scripts and its
  * function libraries.
  */
-final class CloneSharding implements Sharding, IncrementalSharding, MemorySharing {
+final class CloneSharding implements Sharding, IncrementalSharding, MemorySharing, ShardedScripts, ResendableBlocking {
     private static final String SHARED_STATE = "shared-state";
     private static final String SETTINGS_PART = "settings ";
 
@@ -201,6 +206,37 @@ final class CloneSharding implements Sharding, IncrementalSharding, MemorySharin
                 : Command.of(SHARED_STATE, "grant", node, MemoryGrants.format(grant));
     }
 
+    @Override
+    public List<CachedScript> scriptsOf(Command command, int version) {
+        List<CachedScript> named = scripts.nodeCache().scriptsOf(command);
+        return version >= CommandVersionGate.NODE_LIMITS_VERSION ? named : List.of();
+    }
+
+    @Override
+    public Command cacheWrite(CachedScript script) {
+        return Command.of(SHARED_STATE, "script", script.source());
+    }
+
+    @Override
+    public @Nullable Result replyOfMaster(Command command, @Nullable String error, int master) {
+        return scripts.recentChanges().replyOfMaster(command, error, master);
+    }
+
+    @Override
+    public Command afterWaiting(Command command, long waitedNanos) {
+        return BlockingTimeouts.shorten(command, Duration.ofNanos(waitedNanos));
+    }
+
+    @Override
+    public @Nullable Command positionQuery(Command command) {
+        return XreadPositions.query(command);
+    }
+
+    @Override
+    public Command withPositions(Command command, Result positions) {
+        return XreadPositions.fix(command, positions);
+    }
+
     /** The new forms begin with a word, where earlier command versions expect a number and fail. */
     private void applySharedState(WriteContext context, Command command, Reply reply) throws IOException {
         boolean hasNewForms = context.version() >= CommandVersionGate.NODE_LIMITS_VERSION;
@@ -209,6 +245,9 @@ final class CloneSharding implements Sharding, IncrementalSharding, MemorySharin
                     context,
                     command.string(1),
                     command.count() > 2 ? MemoryGrants.parseGrant(command.string(2)) : null);
+            reply.ok();
+        } else if (hasNewForms && command.is(0, "script")) {
+            scripts.addEvaluated(context, command.bytes(1));
             reply.ok();
         } else if (hasNewForms && command.is(0, "update") && command.count() >= 4) {
             updateSharedState(context, command, reply);

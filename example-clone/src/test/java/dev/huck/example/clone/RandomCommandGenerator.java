@@ -75,7 +75,7 @@ final class RandomCommandGenerator {
 
     private static final String[] TIMEOUTS = {"0.001", "0.002", "1e-3", "-1", "x"};
 
-    private static final String[] SCRIPTS = {
+    static final String[] SCRIPTS = {
         "return {KEYS, ARGV}",
         "return redis.call('GET', KEYS[1])",
         "redis.call('SET', KEYS[1], ARGV[1] or 'none') return redis.call('INCR', KEYS[1])",

@@ -1,5 +1,10 @@
 package dev.huck.example.clone;
 
+import static dev.huck.example.clone.ReplyComparison.LOOSELY_COMPARED;
+import static dev.huck.example.clone.ReplyComparison.comparable;
+import static dev.huck.example.clone.ReplyComparison.isByLex;
+import static dev.huck.example.clone.ReplyComparison.isKnownToDiffer;
+import static dev.huck.example.clone.ReplyComparison.isNearlySameTime;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,8 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,38 +50,6 @@ class RedisComparisonIT {
     private static final int EXPIRY_ONE_IN = 200;
 
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
-
-    /** The commands whose replies are normalized before they are compared. */
-    private static final Set<String> LOOSELY_COMPARED = Set.of(
-            "expiretime",
-            "hexpiretime",
-            "hgetall",
-            "hkeys",
-            "hpexpiretime",
-            "hpttl",
-            "hrandfield",
-            "hscan",
-            "httl",
-            "hvals",
-            "keys",
-            "pexpiretime",
-            "pttl",
-            "randomkey",
-            "scan",
-            "sdiff",
-            "sinter",
-            "smembers",
-            "spop",
-            "srandmember",
-            "sscan",
-            "sunion",
-            "ttl",
-            "xinfo",
-            "xpending",
-            "zrandmember",
-            "zscan");
-
-    private static final String FIELDS_OF_REDIS_8 = "\\$(idmp-.*|[ip]ids-.*|nacked-count)";
 
     private static final String SCORES_DIFFER = "local all = redis.pcall('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES')"
             + " return all[2] ~= all[#all] and 1 or 0";
@@ -300,34 +271,17 @@ class RedisComparisonIT {
         }
     }
 
-    private static boolean isKnownToDiffer(Command command) {
-        int cursor = command.name().equals("scan") ? 0 : 1;
-        if (command.name().endsWith("scan") && command.count() > cursor) {
-            // The clone accepts the cursors that Redis 7.0 accepts, which include the empty and negative ones.
-            return command.string(cursor).matches("|[- ].*");
-        }
-        if (command.name().matches("hp?expire")) {
-            // Two equal TTLs that are set within one millisecond give the same deadline, and otherwise a later one.
-            return !Collections.disjoint(words(command), List.of("GT", "LT"));
-        }
-        // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
-        return command.name().startsWith("sort") && words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
-    }
-
-    private static boolean isByLex(Command command) {
-        return command.name().contains("lex") || words(command).contains("BYLEX");
-    }
-
     /**
      * A lexicographic range is undefined if the scores differ. The clone then matches Redis only for small sorted sets
      * and without {@code LIMIT}.
      */
     private boolean isUncertain(ClientPair client, Command command) throws IOException {
-        for (String word : words(command)) {
+        for (String word : ReplyComparison.words(command)) {
             List<String> encoding =
                     client.redis.ask(Command.of("OBJECT", "ENCODING", word)).resp2Tokens();
             boolean isDefined = !encoding.contains("$skiplist")
-                    && !(encoding.contains("$listpack") && words(command).contains("LIMIT"));
+                    && !(encoding.contains("$listpack")
+                            && ReplyComparison.words(command).contains("LIMIT"));
             if (!isDefined
                     && client.redis
                             .ask(Command.of("EVAL", SCORES_DIFFER, 1, word))
@@ -367,114 +321,13 @@ class RedisComparisonIT {
 
     /** Returns the most recent commands that share an argument with the given command, including that command. */
     private static String history(List<Command> sent, Command last) {
-        Set<String> words = words(last);
+        Set<String> words = ReplyComparison.words(last);
         List<String> some = sent.stream()
-                .filter(command -> command == last || !Collections.disjoint(words, words(command)))
+                .filter(command -> command == last || !Collections.disjoint(words, ReplyComparison.words(command)))
                 .map(RandomCommandGenerator::spelled)
                 .map(text -> text.substring(0, Math.min(200, text.length())))
                 .toList();
         return String.join("\n", some.subList(Math.max(0, some.size() - 12), some.size()));
-    }
-
-    private static Set<String> words(Command command) {
-        return IntStream.range(0, command.count()).mapToObj(command::string).collect(Collectors.toSet());
-    }
-
-    /** Normalizes the parts of a reply that may differ: the order of keys, random choices, and stream timestamps. */
-    private static List<String> comparable(Command command, List<String> original) {
-        // Redis keeps negative zero in calculations, but loses the sign in small sorted sets.
-        List<String> reply = original.stream()
-                .map(part -> part.equals("$-0") || part.equals(",-0") ? part.charAt(0) + "0" : part)
-                .toList();
-        return switch (command.name()) {
-            case "keys" -> reply.stream().sorted().toList();
-            case "scan" ->
-                command.count() > 0 && command.is(0, "0")
-                        ? reply.stream().sorted().toList()
-                        : reply.subList(0, 1);
-            case "hkeys", "hvals", "smembers", "sinter", "sunion", "sdiff" ->
-                reply.stream().sorted().toList();
-            case "hgetall" -> pairs(reply, 1);
-            case "hscan", "sscan", "zscan" ->
-                command.count() > 1 && !command.is(1, "0")
-                        ? reply.subList(0, 1)
-                        : command.name().equals("sscan") || words(command).contains("NOVALUES")
-                                ? reply.stream().sorted().toList()
-                                : pairs(command.name().equals("zscan") ? withParsedScores(reply) : reply, 3);
-            case "spop", "srandmember", "hrandfield", "zrandmember" ->
-                reply.get(0).startsWith("$") ? List.of("a member") : reply.subList(0, 1);
-            case "randomkey" -> reply.get(0).equals("null") ? reply : List.of("a key");
-            case "xinfo", "xpending" -> withoutTimes(withoutFieldsOfRedis8(reply));
-            default -> reply;
-        };
-    }
-
-    /** Removes the fields that describe {@code XADD IDMP} and {@code XNACK}, and the lengths that include them. */
-    private static List<String> withoutFieldsOfRedis8(List<String> reply) {
-        List<String> rest = new ArrayList<>();
-        for (int i = 0; i < reply.size(); i++) {
-            String next = i + 1 < reply.size() ? reply.get(i + 1) : "";
-            String previous = i > 0 ? reply.get(i - 1) : "";
-            if (!next.matches("\\$(length|name)")
-                    && !reply.get(i).matches(FIELDS_OF_REDIS_8)
-                    && !previous.matches(FIELDS_OF_REDIS_8)) {
-                rest.add(reply.get(i));
-            }
-        }
-        return rest;
-    }
-
-    /** Masks delivery times, consumer seen times and the size of the radix tree, which only Redis has. */
-    private static List<String> withoutTimes(List<String> reply) {
-        List<String> rest = new ArrayList<>(reply);
-        for (int i = 1; i < reply.size(); i++) {
-            boolean isBeforeDeliveries =
-                    i + 1 < reply.size() && reply.get(i + 1).startsWith(":");
-            // An active time of -1 means never, and is compared.
-            if (reply.get(i).matches(":\\d+")
-                    && (isBeforeDeliveries || reply.get(i - 1).matches("\\$(idle|inactive|.*-time|radix-tree-.*)"))) {
-                rest.set(i, "a number");
-            }
-        }
-        return rest;
-    }
-
-    /** In Redis, the digits of a score in a {@code ZSCAN} reply depend on how large the sorted set has ever been. */
-    private static List<String> withParsedScores(List<String> reply) {
-        List<String> parsed = new ArrayList<>(reply);
-        for (int i = 4; i < reply.size(); i += 2) {
-            parsed.set(i, "" + Double.parseDouble(reply.get(i).substring(1).replace("inf", "Infinity")));
-        }
-        return parsed;
-    }
-
-    /** Sorts the field-value pairs of a reply. */
-    private static List<String> pairs(List<String> reply, int from) {
-        List<String> sorted = new ArrayList<>();
-        for (int i = from; i + 1 < reply.size(); i += 2) {
-            sorted.add(reply.get(i) + " " + reply.get(i + 1));
-        }
-        Collections.sort(sorted);
-        sorted.addAll(reply.subList(0, Math.min(from, reply.size())));
-        return sorted;
-    }
-
-    /**
-     * Whether two TTL replies are close enough. The servers get a command one after the other, and on a busy host
-     * seconds may pass in between.
-     */
-    private static boolean isNearlySameTime(Command command, List<String> theirs, List<String> ours) {
-        long tolerance = command.name().matches("h?p.*") ? 5_000 : 5;
-        return command.name().matches("h?p?(ttl|expiretime)")
-                && theirs.size() == ours.size()
-                && IntStream.range(0, ours.size()).allMatch(i -> isNear(theirs.get(i), ours.get(i), tolerance));
-    }
-
-    private static boolean isNear(String theirs, String ours, long tolerance) {
-        if (!theirs.matches(":\\d+") || !ours.matches(":\\d+")) {
-            return theirs.equals(ours);
-        }
-        return Math.abs(Long.parseLong(theirs.substring(1)) - Long.parseLong(ours.substring(1))) <= tolerance;
     }
 
     @Test

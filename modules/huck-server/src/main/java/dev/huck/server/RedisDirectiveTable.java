@@ -23,7 +23,9 @@ final class RedisDirectiveTable {
                     "no one",
                     "use 'join' to add this node to a cluster, or 'bin/clone follow' to copy a Redis server"),
             new UnsupportedDirectives(
-                    "cluster-enabled", "no", "use 'shards' and 'cluster-port', or 'redirect moved' for one shard"),
+                    "cluster-enabled",
+                    "no",
+                    "remove this line, and use 'shards' and 'cluster-port', or 'redirect moved' for one shard"),
             new UnsupportedDirectives(
                     "sentinel", NEVER, "the nodes elect their leader, and answer SENTINEL themselves; run no Sentinel"),
             new UnsupportedDirectives(

@@ -180,7 +180,13 @@ final class ServerSettings {
             ifSet(Setting.SHARDS, value -> options.shards(value.asInt(0, Integer.MAX_VALUE)));
         }
         if (server.settings().contains(Setting.CLUSTER_PORT)) {
-            ifSet(Setting.CLUSTER_PORT, value -> options.clusterPort(value.asInt(0, 65535)));
+            ifSet(Setting.CLUSTER_PORT, value -> {
+                int[] range = value.asPortRange();
+                options.clusterPorts(range[0], range[1]);
+            });
+        }
+        if (server.settings().contains(Setting.CLUSTER_ANNOUNCE_PORT)) {
+            ifSet(Setting.CLUSTER_ANNOUNCE_PORT, value -> options.clusterAnnouncePort(value.asInt(0, 65535)));
         }
         ifSet(Setting.CHECK_INVARIANTS, value -> options.checkInvariants(value.asBoolean()));
         ifSet(Setting.INSECURE, value -> options.insecure(value.asBoolean()));

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The value of a setting, and where it was set.
@@ -80,6 +81,20 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
             }
         }
         throw invalid("a number from " + min + " to " + max + " is needed");
+    }
+
+    /** Parses one port or a range such as {@code 8100-8111}, and returns the first and the last port. */
+    int[] asPortRange() {
+        if (value.matches("\\d{1,9}(\\s*-\\s*\\d{1,9})?")) {
+            int[] ports = Stream.of(value.split("\\s*-\\s*"))
+                    .mapToInt(Integer::parseInt)
+                    .toArray();
+            int last = ports[ports.length - 1];
+            if (ports[0] <= last && last <= 65535) {
+                return new int[] {ports[0], last};
+            }
+        }
+        throw invalid("a number from 0 to 65535 is needed, or a range such as 8100-8111");
     }
 
     /** Parses the value of a flag. */

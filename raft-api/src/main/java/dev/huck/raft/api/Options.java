@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -613,9 +614,19 @@ public final class Options {
         return values.shards;
     }
 
-    /** @return the port that speaks Redis Cluster; 0 for none */
+    /** @return the first port that speaks Redis Cluster; 0 for none */
     public int clusterPort() {
         return values.clusterPort;
+    }
+
+    /** @return how many consecutive ports speak Redis Cluster; see {@link Builder#clusterPorts} */
+    public int clusterPortCount() {
+        return values.clusterPort == 0 ? 0 : values.lastClusterPort - values.clusterPort + 1;
+    }
+
+    /** @return the port at which clients reach the first cluster port; 0 for none */
+    public int clusterAnnouncePort() {
+        return values.clusterAnnouncePort == 0 ? values.clusterPort : values.clusterAnnouncePort;
     }
 
     /** Builds {@link Options}. */
@@ -697,6 +708,8 @@ public final class Options {
         private Map<String, List<Function<String, LeaderTask>>> leaderTasks = Map.of();
         private int shards;
         private int clusterPort;
+        private int lastClusterPort;
+        private int clusterAnnouncePort;
 
         private Builder() {}
 
@@ -770,6 +783,8 @@ public final class Options {
             this.leaderTasks = other.leaderTasks;
             this.shards = other.shards;
             this.clusterPort = other.clusterPort;
+            this.lastClusterPort = other.lastClusterPort;
+            this.clusterAnnouncePort = other.clusterAnnouncePort;
         }
 
         /**
@@ -785,13 +800,39 @@ public final class Options {
         }
 
         /**
-         * Opens a second port on the node's host, at which a cluster with shards looks like a Redis Cluster.
+         * Opens a second port on the node's host, at which the node appears to Redis Cluster clients as the master of all shards that
+         * it leads. Prefer {@link #clusterPorts}.
          *
          * @param value the port; 0, the default, for none
          * @return this
          */
         public Builder clusterPort(int value) {
-            this.clusterPort = value;
+            return clusterPorts(value, value);
+        }
+
+        /**
+         * Opens a port for each shard on the node's host, at which the node appears to Redis Cluster clients as that shard's master or
+         * replica.
+         *
+         * @param first the port of shard 0
+         * @param last at least the port of the last shard
+         * @return this
+         */
+        public Builder clusterPorts(int first, int last) {
+            this.clusterPort = first;
+            this.lastClusterPort = last;
+            return this;
+        }
+
+        /**
+         * Sets the port at which clients reach the first cluster port, if a container or NAT maps it. The other cluster ports follow it,
+         * and the host is that of {@link #advertise}.
+         *
+         * @param value the port; 0, the default, for the cluster port itself
+         * @return this
+         */
+        public Builder clusterAnnouncePort(int value) {
+            this.clusterAnnouncePort = value;
             return this;
         }
 
@@ -1271,11 +1312,7 @@ public final class Options {
             check(
                     shards == 0 || redirect == Redirect.FORWARD,
                     "redirect must be forward in a cluster with shards: give cluster clients a clusterPort");
-            check(
-                    clusterPort >= 0
-                            && clusterPort <= MAX_PORT
-                            && (clusterPort == 0 || !address.endsWith(":" + clusterPort)),
-                    "clusterPort must be a port other than the node's own, or 0 for none");
+            checkClusterPorts();
             for (String kind : leaderTasks.keySet()) {
                 check(
                         kind.equals(Groups.DEFAULT) || kinds.containsKey(kind),
@@ -1354,6 +1391,31 @@ public final class Options {
             return !id.isEmpty()
                     && id.length() <= MAX_ID_LENGTH
                     && id.chars().noneMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c));
+        }
+
+        private void checkClusterPorts() {
+            int further = lastClusterPort - clusterPort;
+            check(
+                    further >= 0 && further < MAX_SHARDS,
+                    "clusterPort must be one port, or a rising range of at most " + MAX_SHARDS + " ports");
+            check(
+                    (clusterPort > 0 || lastClusterPort == 0)
+                            && clusterPort >= 0
+                            && lastClusterPort <= MAX_PORT
+                            && (clusterPort == 0
+                                    || IntStream.rangeClosed(clusterPort, lastClusterPort)
+                                            .noneMatch(port -> address.endsWith(":" + port))),
+                    "clusterPort must be a port other than the node's own, or 0 for none");
+            check(
+                    further == 0 || further + 1 >= shards,
+                    "clusterPort needs a port for each of the " + shards + " shards: " + clusterPort + "-"
+                            + (clusterPort + shards - 1));
+            check(
+                    clusterAnnouncePort == 0
+                            || (clusterPort > 0
+                                    && clusterAnnouncePort > 0
+                                    && clusterAnnouncePort <= MAX_PORT - further),
+                    "clusterAnnouncePort needs a clusterPort, and must leave room for its range");
         }
 
         private static void check(boolean holds, String message) {

@@ -131,7 +131,15 @@ record RedisClientMatrixRow(String client, ClientConnectionMode mode, String pro
         if (program.equals("node") && !Files.isDirectory(NODE.resolve("node_modules"))) {
             return "its library is not installed: run npm ci in testing/client-matrix/src/test/node";
         }
-        if (client.equals("redis-py")
+        if (program.equals("php")
+                && new ProcessBuilder(program, "--ri", "redis")
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                                .start()
+                                .waitFor()
+                        != 0) {
+            return "its library is not installed: install php-redis";
+        }
+        if (client.startsWith("redis-py")
                 && new ProcessBuilder(program, "-c", "import redis").start().waitFor() != 0) {
             return "its library is not installed: install python3-redis";
         }

@@ -20,18 +20,24 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.redisson.Redisson;
 import org.redisson.api.BatchOptions;
+import org.redisson.api.ExpiredObjectListener;
 import org.redisson.api.RBatch;
 import org.redisson.api.RFuture;
 import org.redisson.api.RScript;
 import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
+import org.redisson.config.ClusterServersConfig;
 import org.redisson.config.Config;
 import org.redisson.config.ConstantDelay;
 import redis.clients.jedis.AbstractPipeline;
@@ -53,21 +59,42 @@ final class ShardedClusterClients {
     /** How many increments redis-benchmark makes for each number. It appends hash tags to the key. */
     static final int BENCHMARK_REQUESTS = 12;
 
+    static final String WRONG = "WRONG ";
+
+    private static final String PYTHON = "/usr/bin/python3";
     private static final String SCRIPT = "return redis.call('INCR', KEYS[1]) + redis.call('INCR', KEYS[2])";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private ShardedClusterClients() {}
 
-    static List<RedisClientMatrixRow> all() {
+    /** The clients that need a port for each shard. An error that contains {@link #WRONG} stands for a wrong result. */
+    static List<RedisClientMatrixRow> applications(String usualAddress) {
+        String node = "src/test/node/cluster-applications.mjs";
+        return List.of(
+                row("php-redis", "php", program("php", "src/test/php/shards.php")),
+                row("ioredis MULTI", "node", program("node", node, "transactions")),
+                row("MULTI, usual port", "node", (mode, key, nodes) -> program("node", node, "usual-port")
+                        .open(mode, key, List.of(usualAddress))),
+                row("BullMQ flows", "node", program("node", node, "flows")),
+                row("Socket.IO", "node", program("node", node, "sockets")),
+                allMasters("scan"),
+                allMasters("functions"),
+                row("Redisson expiry", "", (mode, key, nodes) -> redissonExpiry(key, nodes)));
+    }
+
+    static RedisClientMatrixRow allMasters(String application) {
+        return row("redis-py " + application, PYTHON, program(PYTHON, "src/test/python/all_masters.py", application));
+    }
+
+    static List<RedisClientMatrixRow> all(boolean hasPortPerShard) {
         String node = "src/test/node/shards.mjs";
-        String python = "/usr/bin/python3";
         return List.of(
                 row("redis-cli", "redis-cli", (mode, key, nodes) -> cli(key, nodes.get(0))),
                 row(BENCHMARK, BENCHMARK, (mode, key, nodes) -> number -> benchmark(key + ":" + number, nodes.get(0))),
                 row("Jedis", "", (mode, key, nodes) -> jedis(key, nodes)),
                 row("Lettuce", "", (mode, key, nodes) -> lettuce(key, nodes)),
-                row("Redisson", "", (mode, key, nodes) -> redisson(key, nodes)),
-                row("redis-py", python, program(python, "src/test/python/shards.py")),
+                row("Redisson", "", (mode, key, nodes) -> redisson(key, nodes, hasPortPerShard)),
+                row("redis-py", PYTHON, program(PYTHON, "src/test/python/shards.py")),
                 row("ioredis", "node", program("node", node, "ioredis")),
                 row("node-redis", "node", program("node", node, "node-redis")));
     }
@@ -210,17 +237,52 @@ final class ShardedClusterClients {
         return pusher(number -> connection.sync().incr(key + ":" + number), client::shutdown);
     }
 
-    private static ListPushClient redisson(String key, List<String> nodes) throws Exception {
+    private static RedissonClient connectRedisson(List<String> nodes, boolean usesDefaults) {
         Config config = new Config().setCodec(StringCodec.INSTANCE);
-        config.useClusterServers()
-                .addNodeAddress(nodes.stream().map(node -> "redis://" + node).toArray(String[]::new))
-                .setScanInterval(500)
-                .setMasterConnectionMinimumIdleSize(2)
-                .setSlaveConnectionMinimumIdleSize(2)
-                .setTimeout((int) TIMEOUT.toMillis())
-                .setRetryAttempts(15)
-                .setRetryDelay(new ConstantDelay(Duration.ofMillis(500)));
-        RedissonClient client = Redisson.create(config);
+        ClusterServersConfig servers = config.useClusterServers()
+                .addNodeAddress(nodes.stream().map(node -> "redis://" + node).toArray(String[]::new));
+        if (!usesDefaults) {
+            servers.setScanInterval(500)
+                    .setMasterConnectionMinimumIdleSize(2)
+                    .setSlaveConnectionMinimumIdleSize(2)
+                    .setTimeout((int) TIMEOUT.toMillis())
+                    .setRetryAttempts(15)
+                    .setRetryDelay(new ConstantDelay(Duration.ofMillis(500)));
+        }
+        return Redisson.create(config);
+    }
+
+    /** Lets a key expire for each number. Redisson misses events while it moves its subscriptions, so a step may take several keys. */
+    private static ListPushClient redissonExpiry(String key, List<String> nodes) {
+        RedissonClient client = connectRedisson(nodes, true);
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        ExpiredObjectListener listener = events::add;
+        client.getKeys().addListener(listener);
+        Set<String> expired = new HashSet<>();
+        return pusher(
+                number -> {
+                    for (int attempt = 0; attempt < 3; attempt++) {
+                        String name = key + "-expiring-" + number + "-" + attempt;
+                        client.getBucket(name).set("value", Duration.ofMillis(10));
+                        for (String event = events.poll(5, TimeUnit.SECONDS);
+                                event != null;
+                                event = events.poll(5, TimeUnit.SECONDS)) {
+                            if (!expired.add(event)) {
+                                throw new IOException(WRONG + "second event for " + event);
+                            } else if (event.equals(name)) {
+                                client.getAtomicLong(key + ":" + number).incrementAndGet();
+                                return;
+                            }
+                        }
+                        System.out.println("Redisson has missed the expiry of " + name);
+                    }
+                    throw new IOException("no events");
+                },
+                client::shutdown);
+    }
+
+    private static ListPushClient redisson(String key, List<String> nodes, boolean usesDefaults) throws Exception {
+        RedissonClient client = connectRedisson(nodes, usesDefaults);
         String[] keys = taggedKeys(key);
         check("the pipeline", List.of(1L, 1L), incrementBoth(client.createBatch(), keys));
         BatchOptions atomic = BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC);

@@ -20,17 +20,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cluster clients write to the cluster ports of a clone with shards, while one node is added, one drained and one killed. */
+/** Cluster clients write to the cluster ports of a clone with shards, while nodes are restarted, added, drained and killed. */
 @Tag("long")
 class ShardedClusterClientsIT {
-    private static final String OPTIONS =
-            "--shards 6 --election-timeout-min 1500ms --election-timeout-max 2s --leader-patience 15s --request-timeout 20s";
+    private static final int SHARDS = 6;
+    private static final String OPTIONS = "--shards " + SHARDS
+            + " --election-timeout-min 1500ms --election-timeout-max 2s --leader-patience 15s --request-timeout 20s";
 
     /** How often each client must write after a change. */
     private static final int WRITES = 30;
@@ -43,11 +45,14 @@ class ShardedClusterClientsIT {
     private final Map<NodeProcess, String> clusterAddresses = new HashMap<>();
     private final List<ClientWorkload> runs = new ArrayList<>();
     private final List<Executable> expectations = new ArrayList<>();
+    private int portsPerNode;
     private FailoverPhase phase = FailoverPhase.CONNECT;
 
-    @Test
-    @Timeout(600)
-    void clientsLoseNoWriteAndSeeErrorsOnlyWhenANodeIsKilled() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {SHARDS, 1})
+    @Timeout(900)
+    void clientsLoseNoWriteAndSeeErrorsOnlyWhenANodeStops(int ports) throws Exception {
+        portsPerNode = ports;
         RequiredPrograms.require("redis-cli");
         try (ClusterProcesses cluster = new ClusterProcesses(folder, OPTIONS.split(" "))) {
             NodeProcess killed = addNode(cluster);
@@ -62,6 +67,12 @@ class ShardedClusterClientsIT {
                             .map(clusterAddresses::get)
                             .toList());
             endPhase("start", survivor, FailoverPhase.HAND_OVER);
+
+            drained.terminate();
+            drained.start();
+            endPhase("restart", survivor, FailoverPhase.HAND_OVER);
+            awaitMasters(survivor, 3);
+            endPhase("return", survivor, FailoverPhase.HAND_OVER);
 
             addNode(cluster);
             cluster.awaitVoters(4);
@@ -86,6 +97,7 @@ class ShardedClusterClientsIT {
             for (ClientWorkload run : runs) {
                 expectNoLoss(run, survivor);
             }
+            expectCompleteFlush(survivor, killed);
         } finally {
             runs.forEach(ClientWorkload::close);
         }
@@ -93,14 +105,19 @@ class ShardedClusterClientsIT {
     }
 
     private NodeProcess addNode(ClusterProcesses cluster) throws Exception {
-        int port = Ports.free();
-        NodeProcess node = cluster.add("--cluster-port", "" + port);
+        int port = Ports.freeRange(portsPerNode);
+        NodeProcess node = cluster.add("--cluster-port", port + "-" + (port + portsPerNode - 1));
         clusterAddresses.put(node, node.host() + ":" + port);
         return node;
     }
 
     private void startClients(NodeProcess node, List<String> seeds) throws Exception {
-        for (RedisClientMatrixRow row : ShardedClusterClients.all()) {
+        List<RedisClientMatrixRow> rows = new ArrayList<>(ShardedClusterClients.all(portsPerNode == SHARDS));
+        if (portsPerNode == SHARDS) {
+            node.ask("CONFIG", "SET", "notify-keyspace-events", "Ex");
+            rows.addAll(ShardedClusterClients.applications(node.address()));
+        }
+        for (RedisClientMatrixRow row : rows) {
             String reason = row.skipReason(node);
             if (reason.isEmpty()) {
                 runs.add(new ClientWorkload(row, seeds, PAUSE_MILLIS));
@@ -117,24 +134,25 @@ class ShardedClusterClientsIT {
         }
     }
 
-    /** Returns how many shards each node leads. */
-    private List<Long> leaders(NodeProcess node) throws Exception {
-        List<Long> counts = new ArrayList<>();
+    /** Returns how many shards each node leads, for the nodes that lead any. The ids of a node's ports begin alike. */
+    private static List<Long> leaders(NodeProcess node) throws Exception {
+        Map<String, Long> slots = new HashMap<>();
         for (String line : String.valueOf(node.ask("CLUSTER", "NODES")).lines().toList()) {
-            long slots = Stream.of(line.split(" "))
+            Stream.of(line.split(" "))
                     .filter(word -> word.matches("\\d+-\\d+"))
                     .map(range -> range.split("-"))
-                    .mapToLong(range -> Long.parseLong(range[1]) - Long.parseLong(range[0]) + 1)
-                    .sum();
-            counts.add(Math.round(slots * 6 / 16384.0));
+                    .forEach(range -> slots.merge(
+                            line.substring(0, 16), Long.parseLong(range[1]) - Long.parseLong(range[0]) + 1, Long::sum));
         }
-        return counts;
+        return slots.values().stream()
+                .map(count -> Math.round(count * SHARDS / 16384.0))
+                .toList();
     }
 
     /** Waits longer than {@link Await} does, because a new replica takes over only after 25 election timeouts. */
     private void awaitMasters(NodeProcess node, int count) throws Exception {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!node.ask("CLUSTER", "INFO").toString().contains("cluster_size:" + count + "\r")) {
+        while (leaders(node).size() != count) {
             assertTrue(
                     System.nanoTime() < end,
                     "expected " + count + " nodes with slots: " + node.ask("CLUSTER", "NODES"));
@@ -157,14 +175,18 @@ class ShardedClusterClientsIT {
             run.enter(next);
             String client = run.row.client();
             System.out.printf(
-                    "%-9s %-15s %4d writes, longest gap %5s ms, %d errors %s%n",
+                    "%-9s %-18s %4d writes, longest gap %5s ms, %d errors %s%n",
                     name,
                     client,
                     stats.done,
                     stats.gap(),
                     stats.errors.size(),
                     stats.errors.stream().distinct().limit(3).toList());
-            if (!name.equals("kill")) {
+            List<String> wrong = stats.errors.stream()
+                    .filter(error -> error.contains(ShardedClusterClients.WRONG))
+                    .toList();
+            expectations.add(() -> assertEquals(List.of(), wrong, client + " at: " + name));
+            if (!name.equals("kill") && !name.equals("restart")) {
                 expectations.add(
                         () -> assertEquals(List.of(), stats.errors, client + " at: " + name + " " + run.warnings()));
             }
@@ -189,6 +211,22 @@ class ShardedClusterClientsIT {
         });
     }
 
+    /** The client connects while a node is down, and flushes after that node has taken its shards back. */
+    private void expectCompleteFlush(NodeProcess node, NodeProcess stopped) throws Exception {
+        RedisClientMatrixRow row = ShardedClusterClients.allMasters("flush");
+        if (!row.skipReason(node).isEmpty()) {
+            return;
+        }
+        try (ListPushClient client = row.connector().open(row.mode(), "flush", List.of(clusterAddresses.get(node)))) {
+            client.push(0);
+            stopped.start();
+            awaitMasters(node, 3);
+            client.push(1);
+        }
+        Object left = node.ask("DBSIZE");
+        expectations.add(() -> assertEquals(0L, left, "keys after FLUSHALL"));
+    }
+
     private void expectNoLoss(ClientWorkload run, NodeProcess node) throws Exception {
         List<Object> command = new ArrayList<>(List.of("MGET"));
         command.addAll((List<?>) node.ask("KEYS", run.key + ":*"));
@@ -210,7 +248,7 @@ class ShardedClusterClientsIT {
         long repeated =
                 increments.values().stream().filter(count -> count > expected).count();
         System.out.printf(
-                "%-15s %4d stored, %d lost, %d repeated%n", run.row.client(), increments.size(), lost, repeated);
+                "%-18s %4d stored, %d lost, %d repeated%n", run.row.client(), increments.size(), lost, repeated);
         expectations.add(() -> assertEquals(0, lost, run.row.client() + " has lost writes"));
     }
 }

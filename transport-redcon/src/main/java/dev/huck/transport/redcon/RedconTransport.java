@@ -51,6 +51,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -104,8 +105,8 @@ final class RedconTransport implements Transport {
     private volatile @Nullable ConnectionHandlerFactory handlers;
     private final Channel port;
 
-    /** The port that speaks Redis Cluster; null if the options name none. */
-    private final @Nullable Channel clusterPort;
+    /** The ports that speak Redis Cluster. */
+    private final List<Channel> clusterPorts = new ArrayList<>();
 
     private final String address;
     final @Nullable TlsManager tls;
@@ -132,10 +133,11 @@ final class RedconTransport implements Transport {
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
         this.movingNotifier = new MovingPushMessageSender(clients, options.redirect());
-        this.commands = new RespConnectionCommands(clients, options, this::leads, this::disconnectClientsOf);
+        this.commands = new RespConnectionCommands(clients, options, this::isMasterAt, this::disconnectClientsOf);
         this.port = bind(wanted, host);
-        this.clusterPort =
-                options.clusterPort() == 0 ? null : bind(new HostPort(wanted.host(), options.clusterPort()), host);
+        for (int i = 0; i < options.clusterPortCount(); i++) {
+            clusterPorts.add(bind(new HostPort(wanted.host(), options.clusterPort() + i), host));
+        }
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()
                 && !host.equals(InetAddress.getLoopbackAddress());
@@ -239,9 +241,7 @@ final class RedconTransport implements Transport {
                 this::onPeerHeard);
         protocols.forEach(protocol -> protocol.transportStarted(engine));
         port.config().setAutoRead(true);
-        if (clusterPort != null) {
-            clusterPort.config().setAutoRead(true);
-        }
+        clusterPorts.forEach(each -> each.config().setAutoRead(true));
     }
 
     @Override
@@ -310,9 +310,9 @@ final class RedconTransport implements Transport {
         return started == null ? 0 : started.gateway().disconnectClientsOf(user);
     }
 
-    private boolean leads() {
+    private boolean isMasterAt(int clusterPortIndex) {
         ConnectionHandlerFactory started = handlers;
-        return started != null && started.gateway().leads();
+        return started != null && started.gateway().isMasterAt(clusterPortIndex);
     }
 
     private void onPeerHeard(String peer, InetAddress host) {
@@ -407,9 +407,7 @@ final class RedconTransport implements Transport {
         }
         clients.stop();
         port.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
-        if (clusterPort != null) {
-            clusterPort.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
-        }
+        clusterPorts.forEach(each -> each.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS));
         accepted.forEach(RedconTransport::end);
         controlLinks.values().forEach(PeerLink::close);
         links.values().forEach(PeerLink::close);

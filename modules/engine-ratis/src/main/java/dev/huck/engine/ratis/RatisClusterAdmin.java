@@ -12,6 +12,7 @@ import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.QuorumContact;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
@@ -213,14 +215,24 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
 
     @Override
     public CompletionStage<List<String>> askPeerTransports(Command command) {
+        return askPeers(PeerRequestHandler.command(command), TransportMessage.MIN_PROTOCOL);
+    }
+
+    @Override
+    public CompletionStage<List<Long>> appliedIndexesOfPeers() {
+        return askPeers(PeerRequestHandler.appliedIndexRequest(), GroupDirectory.EXTENDED_PROTOCOL)
+                .thenApply(answers -> answers.stream().map(Long::valueOf).toList());
+    }
+
+    private CompletionStage<List<String>> askPeers(Message request, int minProtocol) {
         RatisComponents wired = parts;
-        if (wired == null || wired.agreed().configuration().protocol() < TransportMessage.MIN_PROTOCOL) {
+        if (wired == null || wired.agreed().configuration().protocol() < minProtocol) {
             return CompletableFuture.completedFuture(List.of());
         }
         List<CompletableFuture<List<String>>> answers = wired.ratis().members().stream()
                 .filter(member -> !member.getId().equals(folder.name().peerId()))
                 .map(member -> wired.ratis()
-                        .ask(member, PeerRequestHandler.command(command))
+                        .ask(member, request)
                         .thenApply(answer -> List.of(answer))
                         .orTimeout(PEER_TRANSPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(failure -> List.of()))

@@ -12,6 +12,7 @@ import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.node.AbstractNode;
 import dev.huck.raft.core.node.ClientServingComponents;
 import dev.huck.raft.core.node.EngineResources;
@@ -159,7 +160,7 @@ final class RatisNode extends AbstractNode {
                 snapshots,
                 this::shutdown,
                 parent == null ? groupHost() : parent.setup().group());
-        this.replication = new RatisReplicator(environment, options, host.disk(), this::fail, this::onLeaderElected);
+        this.replication = new RatisReplicator(environment, options, host, this::fail, this::onLeaderElected);
         this.members = new RatisClusterAdmin(host, identity, snapshots);
         clients.acceptClientsWhileLoading(this, name.id(), name.store());
         this.machine = clients.openWithoutDigests(replication, members, name.store());
@@ -304,6 +305,12 @@ final class RatisNode extends AbstractNode {
     @Override
     public void received(byte[] frame) {
         LOG.debug("a node with another engine has sent something here");
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        RedisClusterNode own = groupHost().clusterNodeAt(clusterPortIndex);
+        return own == null ? leads() : own.isMaster(groupHost().directory());
     }
 
     @Override

@@ -12,6 +12,8 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ReplicaDiskUsage;
 import java.io.IOException;
 import java.util.List;
@@ -55,6 +57,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     /** Whether the leader may have to write a new configuration entry. */
     private boolean configurationDirty;
 
+    private final NodeMetrics metrics;
     private boolean isRetryScheduled;
     /** The other members' answers in the latest round of {@link MemberVersionPoller}, until they are in the log. */
     private Map<Long, VersionReport> reports = Map.of();
@@ -70,10 +73,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     RatisReplicator(
             NodeEnvironment environment,
             Options options,
-            ReplicaDiskUsage usage,
+            ProcessResources host,
             Consumer<Throwable> failed,
             Consumer<String> elected) {
-        this.usage = usage;
+        this.metrics = host.metrics();
+        this.usage = host.disk();
         this.elected = elected;
         this.environment = environment;
         this.options = options;
@@ -220,6 +224,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     @Override
     public void snapshotSaved(LogPosition position) {
         usage.setLogBytes(usage.bytesSinceSnapshot()); // Ratis purges the log up to the newest snapshot.
+        metrics.add("snapshots_taken", 1);
         requireWired(parts).snapshots().saved(position);
     }
 

@@ -35,12 +35,22 @@ public interface ClientConnection {
     }
 
     /**
-     * Whether the client has connected to {@link dev.huck.raft.api.Options#clusterPort}. May be called from any thread.
+     * Whether the client has connected to a {@linkplain dev.huck.raft.api.Options#clusterPort cluster port}. May be called from any thread.
      *
      * @return false by default
      */
     default boolean isOnClusterPort() {
         return false;
+    }
+
+    /**
+     * To which of the {@linkplain dev.huck.raft.api.Options#clusterPortCount cluster ports} the client has connected. May be called from
+     * any thread.
+     *
+     * @return 0 for the first; negative for none
+     */
+    default int clusterPortIndex() {
+        return isOnClusterPort() ? 0 : -1;
     }
 
     /**

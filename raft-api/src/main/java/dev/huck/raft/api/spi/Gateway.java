@@ -69,6 +69,16 @@ public interface Gateway {
     }
 
     /**
+     * Whether this node is a master for the clients of a port.
+     *
+     * @param clusterPortIndex see {@link ClientConnection#clusterPortIndex}
+     * @return {@link #leads} by default
+     */
+    default boolean isMasterAt(int clusterPortIndex) {
+        return leads();
+    }
+
+    /**
      * Opens an in-process client that acts for a connection of another {@link Protocol}. The client has the permissions
      * of the user {@code default} until it sends {@code AUTH user password}.
      *

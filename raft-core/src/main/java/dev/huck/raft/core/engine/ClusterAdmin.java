@@ -135,6 +135,11 @@ public interface ClusterAdmin {
     /** Returns the address and self-reported state of every member, sorted by address, for {@code RAFTPEERS}. */
     CompletionStage<List<Map.Entry<String, String>>> peers();
 
+    /** Returns the applied indexes of the other members that answer within {@link #PEER_TRANSPORT_TIMEOUT}, and speak protocol 5. */
+    default CompletionStage<List<Long>> appliedIndexesOfPeers() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
     /**
      * Asks the other members' transports to {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
      *

@@ -20,8 +20,10 @@ import dev.huck.raft.core.group.health.HealthPoller;
 import dev.huck.raft.core.group.placement.NodeRegistration;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.shard.ShardSetup;
+import dev.huck.raft.core.model.group.ClusterPorts;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
 import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -369,6 +371,16 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     @Override
     public boolean isSharded() {
         return shardCount() > 0;
+    }
+
+    @Override
+    public @Nullable RedisClusterNode clusterNodeAt(int clusterPortIndex) {
+        int shards = clusterPortIndex < 0 ? 0 : shardCount();
+        if (shards == 0 || runtime == null) {
+            return null;
+        }
+        boolean hasShard = ClusterPorts.of(node().options()).arePerShard(shards);
+        return new RedisClusterNode(cluster().id(), hasShard ? clusterPortIndex % shards : RedisClusterNode.LED_SHARDS);
     }
 
     @Override

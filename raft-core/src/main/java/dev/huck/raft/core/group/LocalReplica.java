@@ -147,6 +147,7 @@ final class LocalReplica {
                             supervisor.home().context(), supervisor.home().runner()),
                     new ShardAgent.Server(running.context(), running.runner()),
                     running.stopped(),
+                    record.id(),
                     shard,
                     directory,
                     supervisor::wake);

@@ -18,6 +18,7 @@ import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -224,6 +225,12 @@ public final class RaftNode extends AbstractNode {
     public void unreachable(String address) {
         loop.unreachable(address);
         groupHost().unreachable(address);
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        RedisClusterNode own = groupHost().clusterNodeAt(clusterPortIndex);
+        return own == null ? leads() : own.isMaster(groupHost().directory());
     }
 
     @Override

@@ -289,6 +289,6 @@ class ShardsTest {
                 "[OK, OK, null]", pipeline(local, "SLOWLOG RESET", "CONFIG SET slowlog-log-slower-than 0", "GET slow"));
         String log = String.valueOf(local.call("SLOWLOG", "GET", -1));
         assertEquals("OK", local.call("CONFIG", "SET", "slowlog-log-slower-than", 10_000));
-        assertTrue(log.contains("[get, slow]"), log);
+        assertTrue(log.contains("[GET, slow]"), log);
     }
 }

@@ -39,8 +39,9 @@ class GrowingDataIT {
             cluster.awaitWrites();
             writeAllKeys(cluster);
             for (String group : layout.groups()) {
-                Await.until("a snapshot of all keys", () -> String.valueOf(cluster.askGroup(group, "RAFTSNAPSHOT"))
-                        .contains("Nothing new"));
+                cluster.askGroup(group, "RAFTSNAPSHOT"); // This may only wait for a snapshot that began earlier.
+                String reply = String.valueOf(cluster.askGroup(group, "RAFTSNAPSHOT"));
+                assertTrue(reply.matches("OK|.*Nothing new.*"), reply);
             }
             long before = cluster.sumOfStats("snapshots_taken");
             ProcessMemorySampler memory = new ProcessMemorySampler(node.pid());

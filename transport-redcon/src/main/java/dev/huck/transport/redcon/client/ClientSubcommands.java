@@ -251,7 +251,7 @@ final class ClientSubcommands {
     /** Runs another node's {@code CLIENT LIST} or {@code CLIENT KILL} for this node's clients. */
     String answerPeer(Command command) {
         if (command.is(0, "list")) {
-            return lines(command);
+            return lines(clients.oldestFirst(), command);
         } else if (!command.is(0, "kill")) {
             throw CommandException.unknownSubcommand(command);
         }
@@ -261,11 +261,33 @@ final class ClientSubcommands {
     }
 
     private void list(RespDispatcher dispatcher, Command command) {
-        String own = lines(command);
-        dispatcher.replyAfterAskingPeers(command, (others, reply) -> reply.verbatim(own + String.join("", others)));
+        String own = lines(visibleTo(dispatcher.connection()), command);
+        replyWithPeers(dispatcher, command, (others, reply) -> reply.verbatim(own + String.join("", others)));
     }
 
-    private String lines(Command command) {
+    /**
+     * Returns this node's clients, the oldest first. Each cluster port appears as a Redis server of its own, whose clients see only each other.
+     *
+     * @param asking null if that client is connected to another node
+     */
+    private List<RespConnection> visibleTo(@Nullable RespConnection asking) {
+        return clients.oldestFirst().stream()
+                .filter(client -> asking == null
+                        || !asking.isOnClusterPort()
+                        || client.clusterPortIndex() == asking.clusterPortIndex())
+                .toList();
+    }
+
+    private static void replyWithPeers(
+            RespDispatcher dispatcher, Command command, BiConsumer<List<String>, Reply> respond) {
+        if (dispatcher.connection().isOnClusterPort()) {
+            dispatcher.reply(sink -> respond.accept(List.of(), sink));
+        } else {
+            dispatcher.replyAfterAskingPeers(command, respond);
+        }
+    }
+
+    private static String lines(List<RespConnection> visible, Command command) {
         Predicate<RespConnection> wanted = client -> true;
         if (command.count() == 3 && command.is(1, "type")) {
             wanted = ofType(command.string(2));
@@ -275,7 +297,7 @@ final class ClientSubcommands {
             throw CommandException.syntax();
         }
         StringBuilder lines = new StringBuilder();
-        clients.oldestFirst().stream().filter(wanted).forEach(client -> lines.append(line(client)));
+        visible.stream().filter(wanted).forEach(client -> lines.append(line(client)));
         return lines.toString();
     }
 
@@ -308,7 +330,7 @@ final class ClientSubcommands {
         RespConnection self = dispatcher.connection();
         List<RespConnection> toKill = toKill(self, command);
         toKill.stream().filter(client -> client != self).forEach(RespConnection::kill);
-        int killedHere = toKill.size() + killNonRespClients(command);
+        int killedHere = toKill.size() + (self.isOnClusterPort() ? 0 : killNonRespClients(command));
         BiConsumer<List<String>, Reply> respond = (others, reply) -> {
             long killed = killedHere
                     + others.stream()
@@ -323,10 +345,9 @@ final class ClientSubcommands {
                 reply.error("ERR No such client");
             }
         };
+        replyWithPeers(dispatcher, command, respond);
         if (toKill.contains(self)) {
-            dispatcher.endAfterAskingPeers(command, respond);
-        } else {
-            dispatcher.replyAfterAskingPeers(command, respond);
+            dispatcher.end(sink -> {});
         }
     }
 
@@ -355,7 +376,7 @@ final class ClientSubcommands {
         String address = command.string(1);
         Predicate<RespConnection> wanted =
                 command.count() == 2 ? client -> client.remote().equals(address) : killFilter(self, command);
-        return clients.oldestFirst().stream().filter(wanted).toList();
+        return visibleTo(self).stream().filter(wanted).toList();
     }
 
     private static Predicate<RespConnection> killFilter(@Nullable RespConnection self, Command command) {

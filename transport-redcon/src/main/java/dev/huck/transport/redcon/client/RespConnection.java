@@ -89,7 +89,12 @@ public final class RespConnection implements ClientConnection {
 
     @Override
     public boolean isOnClusterPort() {
-        return socket.isOnClusterPort();
+        return clusterPortIndex() >= 0;
+    }
+
+    @Override
+    public int clusterPortIndex() {
+        return socket.clusterPortIndex();
     }
 
     @Override

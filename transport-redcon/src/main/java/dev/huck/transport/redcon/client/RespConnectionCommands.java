@@ -11,7 +11,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.Collection;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -38,7 +38,7 @@ public final class RespConnectionCommands {
 
     private final CommandRegistry<TransportCommandHandler> commands;
     private final HttpRequestGuard http = new HttpRequestGuard();
-    private final BooleanSupplier isMaster;
+    private final IntPredicate isMasterAt;
     private final ClientSubcommands clientSubcommands;
 
     /** Handles a command that the transport answers itself. */
@@ -50,12 +50,12 @@ public final class RespConnectionCommands {
     /**
      * Declares the transport's commands.
      *
-     * @param leads whether this node leads
+     * @param isMasterAt see {@link dev.huck.raft.api.spi.Gateway#isMasterAt}
      * @param killNonResp closes a user's connections that do not carry RESP commands, and returns their number
      */
     public RespConnectionCommands(
-            ClientRegistry clients, Options options, BooleanSupplier leads, ToIntFunction<String> killNonResp) {
-        this.isMaster = options.standalone() ? () -> true : leads;
+            ClientRegistry clients, Options options, IntPredicate isMasterAt, ToIntFunction<String> killNonResp) {
+        this.isMasterAt = options.standalone() ? isMasterAt.or(clusterPortIndex -> clusterPortIndex < 0) : isMasterAt;
         CommandRegistry.Builder<TransportCommandHandler> table =
                 CommandRegistry.builder(respond -> (dispatcher, command) -> dispatcher.reply(respond::accept));
         table.group("connection", "@connection");
@@ -181,12 +181,7 @@ public final class RespConnectionCommands {
         dispatcher.info().protocol(protocol);
         dispatcher.reply(sink -> {
             dispatcher.connection().buffer().resp3(protocol == 3);
-            writeHelloReply(
-                    sink,
-                    dispatcher.redisVersion(),
-                    protocol,
-                    dispatcher.connection().id(),
-                    isMaster.getAsBoolean());
+            writeHelloReply(sink, dispatcher.redisVersion(), protocol, dispatcher.connection());
         });
     }
 
@@ -203,7 +198,8 @@ public final class RespConnectionCommands {
         return (int) version;
     }
 
-    private static void writeHelloReply(ReplySink sink, String version, int protocol, long id, boolean isMaster) {
+    private void writeHelloReply(ReplySink sink, String version, int protocol, RespConnection client) {
+        boolean isMaster = isMasterAt.test(client.clusterPortIndex());
         sink.map(7);
         sink.text("server");
         sink.text("redis");
@@ -212,9 +208,9 @@ public final class RespConnectionCommands {
         sink.text("proto");
         sink.integer(protocol);
         sink.text("id");
-        sink.integer(id);
+        sink.integer(client.id());
         sink.text("mode");
-        sink.text("standalone");
+        sink.text(client.isOnClusterPort() ? "cluster" : "standalone");
         sink.text("role");
         sink.text(isMaster ? "master" : "replica"); // Redis says "replica" in HELLO, but "slave" in INFO
         sink.text("modules");

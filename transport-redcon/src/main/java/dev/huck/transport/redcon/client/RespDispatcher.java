@@ -175,12 +175,6 @@ public final class RespDispatcher {
         session.replyAfterAskingPeers(command, respond);
     }
 
-    /** Like {@link #replyAfterAskingPeers}, and then ends the connection as {@link #end} does. */
-    void endAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
-        replyAfterAskingPeers(command, respond);
-        end(sink -> {});
-    }
-
     /** Unblocks another client, and answers the current command with the result. */
     void unblock(Session other, boolean withError) {
         hasUnflushedCommands = true;

@@ -31,7 +31,7 @@ public final class ClientSocket {
 
     private final SocketChannel channel;
     private final String remote;
-    private final boolean isOnClusterPort;
+    private final int clusterPortIndex;
     private final ClientOutputBuffer outbox;
     /** Used only on the event loop. */
     private BooleanSupplier busy = () -> false;
@@ -47,7 +47,8 @@ public final class ClientSocket {
         this.channel = channel;
         this.remote = formatAddress(channel.remoteAddress());
         InetSocketAddress local = options.clusterPort() == 0 ? null : channel.localAddress();
-        this.isOnClusterPort = local != null && local.getPort() == options.clusterPort();
+        int index = local == null ? -1 : local.getPort() - options.clusterPort();
+        this.clusterPortIndex = index >= 0 && index < options.clusterPortCount() ? index : -1;
         this.outbox = new ClientOutputBuffer(this, channel, options.maxOutputBytes(), budget);
         channel.attr(KEY).set(this);
         long idle = options.idleTimeout().toNanos();
@@ -73,8 +74,9 @@ public final class ClientSocket {
         return remote;
     }
 
-    public boolean isOnClusterPort() {
-        return isOnClusterPort;
+    /** See {@link dev.huck.raft.api.spi.ClientConnection#clusterPortIndex}. */
+    public int clusterPortIndex() {
+        return clusterPortIndex;
     }
 
     public String local() {

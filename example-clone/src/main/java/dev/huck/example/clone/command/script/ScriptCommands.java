@@ -49,6 +49,8 @@ public final class ScriptCommands {
     private final ReplicatedScriptCache cache = new ReplicatedScriptCache();
     private final FunctionRegistry libraries = new FunctionRegistry();
     private final ScriptAcl user = new ScriptAcl();
+    private final RecentLibraryChanges recentChanges = new RecentLibraryChanges();
+    private final NodeScriptCache nodeCache = new NodeScriptCache();
     private CommandTable commands = CommandTable.EMPTY;
     private @Nullable ScriptEngine engine;
     private int engineRevision;
@@ -297,6 +299,7 @@ public final class ScriptCommands {
     private void flush(WriteContext context, Command command, Reply reply) {
         CommandVersionGate.requireScripts(context.version(), command);
         cache.clear();
+        nodeCache.clear();
         if (context.version() >= CommandVersionGate.NODE_LIMITS_VERSION) {
             ReplicatedSettings settings = database.settings();
             database.configure(
@@ -422,6 +425,22 @@ public final class ScriptCommands {
                 cache.load(new Script(ReplicatedScriptCache.name(source), source));
             }
         });
+    }
+
+    /** Caches a script as {@code EVAL} does, without running it. */
+    public void addEvaluated(WriteContext context, byte[] source) throws IOException {
+        Script script = cache.named(source);
+        engine(revision(context))
+                .check(new Script(script.name(), ScriptShebang.of(source).code()));
+        cache.addEvaluated(script);
+    }
+
+    public NodeScriptCache nodeCache() {
+        return nodeCache;
+    }
+
+    public RecentLibraryChanges recentChanges() {
+        return recentChanges;
     }
 
     /** Whether {@code SCRIPT LOAD} has added a script. */

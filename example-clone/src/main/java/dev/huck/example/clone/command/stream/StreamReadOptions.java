@@ -24,8 +24,9 @@ public final class StreamReadOptions {
     private long count;
     private boolean needsAck = true;
     private @Nullable Duration timeout;
+    private int timeoutArgument;
 
-    StreamReadOptions(Command command) {
+    public StreamReadOptions(Command command) {
         this(command, false);
     }
 
@@ -80,7 +81,8 @@ public final class StreamReadOptions {
                 throw new CommandException(
                         "ERR " + command.typedName() + " command is not allowed with BLOCK option from scripts");
             }
-            timeout = timeout(at + 1);
+            timeoutArgument = at + 1;
+            timeout = timeout(timeoutArgument);
         } else if (left >= 1 && command.is(at, "streams")) {
             firstKey = at + 1;
         } else {
@@ -109,9 +111,18 @@ public final class StreamReadOptions {
     }
 
     /** Returns the {@code BLOCK} timeout: zero to block forever, or null if the command does not block. */
-    @Nullable
-    Duration timeout() {
+    public @Nullable Duration timeout() {
         return timeout;
+    }
+
+    /** Returns the index of the {@code BLOCK} timeout. */
+    public int timeoutArgument() {
+        return timeoutArgument;
+    }
+
+    /** Returns the index of a stream's ID. */
+    int idArgument(int stream) {
+        return firstKey + size() + stream;
     }
 
     /** Returns the maximum number of entries to read from each stream. */
@@ -147,7 +158,7 @@ public final class StreamReadOptions {
 
     /** Whether the client asks for the last entry of the given stream, with {@code +}. */
     boolean asksForLastEntry(ReadContext context, int stream) {
-        return command.is(firstKey + size() + stream, "+") && !CommandVersionGate.isBeforeRedis74(context);
+        return command.is(idArgument(stream), "+") && !CommandVersionGate.isBeforeRedis74(context);
     }
 
     /** Returns the error for a special ID that only {@code XREAD} accepts. */
@@ -164,7 +175,7 @@ public final class StreamReadOptions {
      */
     @Nullable
     StreamId id(int stream) {
-        int at = firstKey + size() + stream;
+        int at = idArgument(stream);
         if (command.is(at, forGroup ? ">" : "$")) {
             return null;
         }

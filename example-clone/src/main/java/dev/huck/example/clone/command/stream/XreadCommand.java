@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * internal write command.
  */
 public final class XreadCommand {
-    private static final String BLOCKING_COMMAND = "xread-block";
+    public static final String BLOCKING_COMMAND = "xread-block";
 
     private final Database database;
     private final StreamCommands streams;

@@ -84,12 +84,13 @@ public final class GroupLeaderAgent {
         }
         leavingSince.keySet().removeIf(number -> group.replica(number) == null);
         long now = directory.now();
+        // A new leader holds blocking commands back for up to one election timeout, and they can move only after that.
+        long drainNanos = directory.settings().electionMinNanos() * 3 / 2;
         return MembershipPlanner.plan(
                 group,
                 status,
                 addresses,
-                replica -> now - leavingSince.computeIfAbsent(replica.number(), number -> now)
-                        > directory.settings().electionMinNanos(),
+                replica -> now - leavingSince.computeIfAbsent(replica.number(), number -> now) > drainNanos,
                 cluster::isUnresponsive);
     }
 

@@ -3,6 +3,7 @@ package dev.huck.raft.core.group.routing;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -411,6 +412,10 @@ public final class GroupRoute {
         private @Nullable RoutedCommand resubscription;
 
         private ReplyMerger.@Nullable Slot lastAnswered;
+
+        /** When the oldest unanswered command became the oldest, if it is a blocking command. */
+        private long blockedSince;
+
         private boolean isRetiring;
         private boolean hasInputEnded;
 
@@ -441,7 +446,7 @@ public final class GroupRoute {
                 local.run(operation, request.settings());
             }
             if (sent.size() == 1) {
-                mayBeBlocked = hasFlag(sent.peek(), "blocking");
+                onOldestChanged();
             }
             output.touch(to);
         }
@@ -467,14 +472,18 @@ public final class GroupRoute {
                 seenIndex = Math.max(seenIndex, index);
                 hasState = hasStateNow;
                 retries = 0;
+                boolean hasAnswer = false;
                 for (RecordedOutput each : outputs) {
                     if (each.isAnswer()) {
                         answer(each);
+                        hasAnswer = true;
                     } else {
                         push(each, connection);
                     }
                 }
-                mayBeBlocked = hasFlag(sent.peek(), "blocking");
+                if (hasAnswer) {
+                    onOldestChanged();
+                }
                 unblockIfRetiring();
             });
         }
@@ -496,7 +505,7 @@ public final class GroupRoute {
                     request.fail("UNKNOWN the replica of the group '" + name
                             + "' has moved while the command waited; the command may take effect");
                 } else {
-                    held.addFirst(request.sentAt(context.now()));
+                    held.addFirst(afterWaiting(request));
                 }
                 return;
             } else {
@@ -507,6 +516,21 @@ public final class GroupRoute {
                             reply.type() == RecordedOutput.Type.TAKEOVER
                                     ? context.takeover(name, prototype(), request)
                                     : item);
+        }
+
+        /** Returns the oldest unanswered command as it must be sent to the next replica. */
+        private RoutedCommand afterWaiting(RoutedCommand request) {
+            long now = context.now();
+            Command command = request.command();
+            return command == null || !mayBeBlocked
+                    ? request.sentAt(now)
+                    : request.replacedBy(ResendableBlocking.resent(prototype(), command, now - blockedSince))
+                            .sentAt(now);
+        }
+
+        private void onOldestChanged() {
+            mayBeBlocked = hasFlag(sent.peek(), "blocking");
+            blockedSince = mayBeBlocked ? context.now() : 0;
         }
 
         /** Adds the group's name to an outage, because a client of shards can't know which group it has reached. */
@@ -573,6 +597,9 @@ public final class GroupRoute {
                 }
                 refused.add(endpoint);
                 sent.removeIf(request -> request.command() == null);
+                if (mayHaveRun && mayBeBlocked && !sent.isEmpty()) {
+                    sent.addFirst(afterWaiting(sent.remove()));
+                }
                 disconnect();
                 if (mayHaveRun && !sent.stream().allMatch(request -> hasFlag(request, "readonly"))) {
                     failSent();

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -49,6 +50,26 @@ public record RoutedCommand(
     /** Returns a request with another command, which contributes to the same reply. */
     public RoutedCommand part(Command other, Consumer<ReplyMerger.Item> receiver) {
         return new RoutedCommand(other, null, false, null, options, settings, slot, since, receiver);
+    }
+
+    /** Returns a copy with an equivalent command, which needs no further check of permissions if this one needs none. */
+    public RoutedCommand replacedBy(Command other) {
+        return new RoutedCommand(
+                other,
+                resolved == null ? null : resolved.withCommand(other),
+                isReserved,
+                operation,
+                options,
+                settings,
+                slot,
+                since,
+                onAnswer);
+    }
+
+    /** Returns a linearizable read of the router itself, with all permissions. */
+    public RoutedCommand query(Command read, Consumer<ReplyMerger.Item> receiver) {
+        return new RoutedCommand(
+                read, null, false, null, ReadOptions.at(Consistency.HIGH), settings.asOwner(), slot, since, receiver);
     }
 
     /** Like {@link #part}, for a call of the default group's channel. */

@@ -15,8 +15,6 @@ import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
-import dev.huck.raft.core.server.machine.AppliedWriteContext;
-import dev.huck.raft.core.server.machine.InternalLogCommands;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,9 @@ public final class ShardAgent {
     private final Server replica;
     private final DirectoryClient directory;
     private final BackgroundStep copy;
-    private final LocalClient publisher;
+    private final ShardMessageForwarder messages;
+    private long seenTerm;
+    private volatile boolean canDropDuplicates;
     private long comparedInTerm;
 
     /** The newest version of the shared state that this agent has sent to the shard. */
@@ -59,6 +59,7 @@ public final class ShardAgent {
             Server home,
             Server replica,
             CompletionStage<Void> stopped,
+            long group,
             int shard,
             DirectoryClient directory,
             Runnable wake) {
@@ -66,18 +67,17 @@ public final class ShardAgent {
         this.replica = replica;
         this.directory = directory;
         this.copy = new BackgroundStep(directory, wake);
-        this.publisher = LocalClient.forwarding(home.context(), home.runner());
-        publisher.waitForLeaders();
+        this.messages = new ShardMessageForwarder(home, replica, group, () -> canDropDuplicates);
         replica.context().pubSub().showScriptsTo(home.context().pubSub());
         Runnable unshare = replica.context()
                 .counters()
                 .shareWith(home.context().counters(), limit -> share(limit, shard), () -> replica.runner()
                         .execute(() -> {}));
         replica.runner()
-                .execute(() -> replica.context().pubSub().subscriptions().onPublished(this::publish));
+                .execute(() -> replica.context().pubSub().subscriptions().onPublished(messages::onPublished));
         stopped.whenComplete((done, failure) -> {
             unshare.run();
-            publisher.close();
+            messages.close();
         });
     }
 
@@ -87,15 +87,13 @@ public final class ShardAgent {
         return limit / shares + (shard % shares < limit % shares ? 1 : 0);
     }
 
-    /** Runs on the shard's state machine thread. Like all messages, these may be lost, as at a change of leader. */
-    private void publish(AppliedWriteContext.PublishedMessage message) {
-        if (replica.context().replicator().isLeader()) {
-            publisher.write(InternalLogCommands.publish(message.channel(), message.content(), message.isSharded()));
-        }
-    }
-
     public void reconcile(GroupDirectory current, GroupRecord group, int shard) {
         long term = replica.context().replicator().leaderTerm();
+        canDropDuplicates = directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL;
+        if (term != seenTerm) {
+            seenTerm = term;
+            replica.runner().execute(messages::resendIfNewLeader);
+        }
         if (term == 0 || !group.isReady() || !copy.isIdle()) {
             return;
         }

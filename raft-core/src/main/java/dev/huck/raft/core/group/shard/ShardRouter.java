@@ -7,10 +7,14 @@ import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.CommandTips.RequestPolicy;
 import dev.huck.raft.api.CommandTips.ResponsePolicy;
 import dev.huck.raft.api.CommandTips.TransactionRole;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.internal.MemorySharing;
+import dev.huck.raft.api.internal.ResendableBlocking;
+import dev.huck.raft.api.internal.ShardedScripts;
+import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -21,11 +25,13 @@ import dev.huck.raft.core.group.routing.RouteContext;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.entry.PartTag;
 import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.connection.CommandLookup;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.ResolvedCommand;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +49,20 @@ public final class ShardRouter {
     private final RouteContext context;
     private final ShardedTransaction transaction;
     private final SessionGaps sessionGaps = new SessionGaps();
+    private final ScriptSupplier scripts;
+    private final MasterChangeGuard masters;
     private final GroupChannel home;
     private boolean hasReplayedLog;
+
+    /** Whether the client has sent {@code READONLY}. */
+    private boolean readsFromReplicas;
 
     public ShardRouter(ShardRoutes routes) {
         this.routes = routes;
         this.context = routes.context;
-        this.transaction = new ShardedTransaction(routes);
+        this.scripts = new ScriptSupplier(routes);
+        this.masters = new MasterChangeGuard(routes);
+        this.transaction = new ShardedTransaction(routes, scripts);
         this.home = context.home();
     }
 
@@ -101,12 +114,16 @@ public final class ShardRouter {
     }
 
     /** Refuses a command unless this node serves its one slot, or the command has no keys. */
-    private void requireOneSlot(int slot, Command command) {
-        String error = slot == CommandSlots.SEVERAL ? HashSlot.CROSS_SLOT_ERROR : routes.redirect(slot);
+    private void requireOneSlot(int slot, CommandSpec spec, Command command) {
+        String error = slot == CommandSlots.SEVERAL ? HashSlot.CROSS_SLOT_ERROR : redirect(slot, spec);
         if (error != null) {
             throw new CommandException(error);
         }
         sharding().check(command);
+    }
+
+    private @Nullable String redirect(int slot, CommandSpec spec) {
+        return routes.redirect(slot, readsFromReplicas && !spec.flags().contains("write"));
     }
 
     private void routeByKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
@@ -119,12 +136,38 @@ public final class ShardRouter {
         CommandTips tips = home.machine().commands().tips(command.name());
         if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && tips.request() == RequestPolicy.MULTI_SHARD) {
             new MultiShardCommand(routes, request, command, spec.flags().contains("write")).split(tips);
-        } else if (tips.transaction() == TransactionRole.WATCH && routes.redirect(slot) == null) {
+        } else if (tips.transaction() == TransactionRole.WATCH && redirect(slot, spec) == null) {
             transaction.watch(request, slot);
         } else {
-            requireOneSlot(slot, command);
-            routes.send(routes.routeOf(slot), request);
+            requireOneSlot(slot, spec, command);
+            int shard = routes.shardOf(slot);
+            scripts.supply(scripts.scriptsOf(command), shard, request);
+            if (spec.flags().contains("blocking") && sharding() instanceof ResendableBlocking blocking) {
+                sendBlocking(routes.route(shard), request, command, blocking);
+            } else {
+                routes.send(routes.route(shard), request);
+            }
         }
+    }
+
+    /** A command that waits for what comes after its arrival gets that position first, because it may have to be sent again. */
+    private void sendBlocking(GroupRoute route, RoutedCommand request, Command command, ResendableBlocking blocking) {
+        Command query = blocking.positionQuery(command);
+        if (query == null) {
+            routes.send(route, request);
+            return;
+        }
+        routes.gate.close();
+        routes.send(route, request.query(query, reply -> {
+            Result positions = reply.output().decode();
+            if (positions.isError()) {
+                request.onAnswer().accept(reply);
+            } else {
+                context.output().consume(reply);
+                routes.send(route, request.replacedBy(blocking.withPositions(command, positions)));
+            }
+            routes.gate.open();
+        }));
     }
 
     private void routeWithoutKeys(RoutedCommand request, ResolvedCommand resolved, CommandSpec spec) {
@@ -133,7 +176,7 @@ public final class ShardRouter {
         if (tips.request() == RequestPolicy.ALL_GROUPS) {
             new MultiShardCommand(routes, request, command, false).broadcast();
         } else if (sharding().isShared(command)) {
-            changeSharedState(request);
+            changeSharedState(request, command);
         } else if (tips.transaction() == TransactionRole.BEGIN) {
             transaction.multi(request);
         } else if (tips.transaction() == TransactionRole.UNWATCH) {
@@ -142,16 +185,27 @@ public final class ShardRouter {
         } else if (tips.coversAllKeys() || tips.request() == RequestPolicy.ALL_COPIES) {
             spec.accept(command);
             home.calls().monitor(resolved, 0);
-            if (tips.request() == RequestPolicy.CURSOR) {
-                new ShardScan(routes, request, command).start();
-            } else {
-                new MultiShardCommand(routes, request, command, spec.flags().contains("write"))
-                        .send(routes.routes(tips.coversAllKeys() ? routes.covered() : routes.all()), tips.response());
-            }
+            routeToShards(request, command, tips, spec.flags().contains("write"));
         } else {
             sharding().check(command);
             routes.home.add(request);
         }
+    }
+
+    /** A write covers all shards unless the port has its own, because the client may not know all masters. */
+    private void routeToShards(RoutedCommand request, Command command, CommandTips tips, boolean isWrite) {
+        boolean isCovering = tips.coversAllKeys() && !isWrite;
+        if (isCovering) {
+            masters.check(tips.request() == RequestPolicy.CURSOR && !command.is(0, "0"));
+        }
+        if (tips.request() == RequestPolicy.CURSOR) {
+            new ShardScan(routes, request, command).start();
+            return;
+        }
+        List<Integer> shards = isCovering || routes.isShardPort() ? routes.covered() : routes.all();
+        List<CachedScript> named = scripts.scriptsOf(command);
+        shards.forEach(shard -> scripts.supply(named, shard, request));
+        new MultiShardCommand(routes, request, command, isWrite).send(routes.routes(shards), tips.response());
     }
 
     private void routeInTransaction(RoutedCommand request, ResolvedCommand resolved) {
@@ -175,7 +229,7 @@ public final class ShardRouter {
                     if (spec == null) {
                         sharding().check(command); // A transaction may have the node's SELECT.
                     }
-                    transaction.queue(request, command, slotInOneShard(spec, command));
+                    transaction.queue(request, command, slotInOneShard(spec, command, routes.isShardPort()));
                 } catch (CommandException e) {
                     transaction.refuse(request, ApplicationErrors.message(e));
                 }
@@ -183,17 +237,23 @@ public final class ShardRouter {
         }
     }
 
-    /** Returns the slot of a command in a transaction or session; none for an invalid command, which a channel refuses. */
-    private int slotInOneShard(@Nullable CommandSpec spec, Command command) {
+    /**
+     * Returns the slot of a command in a transaction or session; none for an invalid command, which a channel refuses.
+     *
+     * @param isInShardOfPort whether a command without keys runs in the one shard that the client's port stands for
+     */
+    private int slotInOneShard(@Nullable CommandSpec spec, Command command, boolean isInShardOfPort) {
         if (spec == null || !spec.arity().accepts(command.count())) {
             return CommandSlots.NONE;
         }
         CommandTips tips = tipsOf(spec, command);
-        if (sharding().isShared(command) || tips.coversAllKeys() || tips.request() == RequestPolicy.ALL_GROUPS) {
+        if (sharding().isShared(command)
+                || (tips.coversAllKeys() && !isInShardOfPort)
+                || tips.request() == RequestPolicy.ALL_GROUPS) {
             throw new CommandException(NOT_IN_TRANSACTION);
         }
         int slot = CommandSlots.of(spec, command);
-        requireOneSlot(slot, command);
+        requireOneSlot(slot, spec, command);
         return slot;
     }
 
@@ -212,9 +272,45 @@ public final class ShardRouter {
             // The client relies on a closed session to run no further command, so every shard must answer.
             case "raft|session|close" -> multiShard.send(routes.withHome(routes.all()), ResponsePolicy.AGG_MAX);
             case "raft|session|do" -> routeInSession(request.resolvedAs(null), command);
+            case "readonly", "readwrite" -> {
+                readsFromReplicas = spec.name().equals("readonly");
+                routes.home.add(request);
+            }
+            case "publish", "spublish" -> routes.afterEarlierCommands(() -> publish(request, command));
+            case "cluster|slots", "cluster|nodes", "cluster|shards" -> {
+                masters.onTopologyRead();
+                routeToDefaultGroup(request, command, spec);
+            }
             case "raft|index" -> request.fail("ERR each shard has its own log, and so its own index");
             default -> routeToDefaultGroup(request, command, spec);
         }
+    }
+
+    /** At a cluster port, the reply counts only the subscribers at that port, as a node of a Redis Cluster does. */
+    private void publish(RoutedCommand request, Command command) {
+        RedisClusterNode node = routes.clusterNode();
+        if (node == null) {
+            routes.home.add(request);
+            return;
+        }
+        AtomicReference<@Nullable String> error = new AtomicReference<>();
+        routes.home.add(request.answering(reply -> {
+            error.set(ReplyCodec.errorOf(reply.output().bytes()));
+            context.output().consume(reply);
+        }));
+        byte[] channel = command.bytes(0);
+        boolean isSharded = command.name().equals("spublish");
+        Consumer<Reply> count =
+                reply -> reply.integer(home.context().pubSub().subscriptions().countAt(node, channel, isSharded));
+        routes.home.add(request.operating(own -> own.answerOnMachineThread(count, PING), reply -> {
+            String failure = error.get();
+            if (failure == null) {
+                request.onAnswer().accept(reply);
+            } else {
+                context.output().consume(reply);
+                request.fail(failure);
+            }
+        }));
     }
 
     private void routeToDefaultGroup(RoutedCommand request, Command command, CommandSpec spec) {
@@ -248,12 +344,16 @@ public final class ShardRouter {
 
     private void routeInSession(RoutedCommand request, Command command) {
         Command carried = SessionTag.carried(command);
-        int slot = slotInOneShard(home.machine().commands().spec(carried), carried);
+        CommandSpec spec = home.machine().commands().spec(carried);
+        int slot = slotInOneShard(spec, carried, false);
         // A command without keys goes to the same shard from every node, so that the shard recognizes a repetition.
         int shard = HashSlot.shardOf(Math.max(slot, 0), routes.count());
         Command skip = sessionGaps.skipBefore(SessionTag.parse(command), shard);
         if (skip != null) {
             routes.sendUnseen(routes.route(shard), request, skip);
+        }
+        if (spec != null && spec.arity().accepts(carried.count())) {
+            scripts.supply(scripts.scriptsOf(carried), shard, request);
         }
         routes.send(routes.route(shard), request);
     }
@@ -267,9 +367,11 @@ public final class ShardRouter {
     }
 
     /** Answers once all shards have the change, so that any later command of any client finds it. */
-    private void changeSharedState(RoutedCommand request) {
+    private void changeSharedState(RoutedCommand request, Command command) {
         runAlone(request, reply -> {
-            if (ReplyCodec.errorOf(reply.output().bytes()) != null) {
+            String error = ReplyCodec.errorOf(reply.output().bytes());
+            RedisClusterNode node = routes.clusterNode();
+            if (error != null && (node == null || !error.startsWith("ERR "))) {
                 request.onAnswer().accept(reply);
                 routes.gate.open();
                 return;
@@ -277,10 +379,17 @@ public final class ShardRouter {
             context.locator()
                     .awaitSharedState()
                     .whenComplete((synced, failure) -> routes.gate.open(() -> {
-                        if (failure == null) {
+                        Result repeated = node != null && sharding() instanceof ShardedScripts shared
+                                ? shared.replyOfMaster(command, error, node.shard())
+                                : null;
+                        if (repeated == null && (error != null || failure == null)) {
                             request.onAnswer().accept(reply);
+                            return;
+                        }
+                        context.output().consume(reply);
+                        if (repeated != null && failure == null) {
+                            request.answer(to -> MultiShardCommand.write(repeated, to));
                         } else {
-                            context.output().consume(reply);
                             request.fail(
                                     "UNKNOWN the change is recorded, but a shard that is busy or has no leader gets it only later");
                         }
@@ -309,7 +418,7 @@ public final class ShardRouter {
             if (hasMemoryLimit) {
                 info.setUsedMemory(context.locator().shardBytes());
             }
-            info.describeNode(routes.count(), groups.size() - 1 - shards.size(), routes.isClusterPort);
+            info.setShardCounts(routes.count(), groups.size() - 1 - shards.size());
             request.answer(reply -> reply.verbatim(info.text()));
         });
     }
@@ -334,6 +443,7 @@ public final class ShardRouter {
 
     /** Ends the transaction, as {@code RESET} does. */
     public void reset(RoutedCommand request) {
+        readsFromReplicas = false;
         transaction.discard(request);
     }
 

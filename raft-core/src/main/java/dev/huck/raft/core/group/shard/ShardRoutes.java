@@ -11,7 +11,10 @@ import dev.huck.raft.core.group.routing.GroupRoute;
 import dev.huck.raft.core.group.routing.RouteContext;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.entry.PartTag;
+import dev.huck.raft.core.model.group.ClusterPorts;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ public final class ShardRoutes {
 
     private final GroupLocator locator;
     private final Map<Integer, GroupRoute> routes = new ConcurrentSkipListMap<>();
+    private @Nullable RedisClusterNode clusterNode;
     private boolean hasInputEnded;
     private int unanswered;
     private long splitWrites;
@@ -65,10 +69,13 @@ public final class ShardRoutes {
 
     /** Returns the route for a slot, or for a command without keys. */
     GroupRoute routeOf(int slot) {
-        return route(
-                slot >= 0
-                        ? HashSlot.shardOf(slot, count())
-                        : covered().stream().findFirst().orElse(0));
+        return route(shardOf(slot));
+    }
+
+    int shardOf(int slot) {
+        return slot >= 0
+                ? HashSlot.shardOf(slot, count())
+                : covered().stream().findFirst().orElse(0);
     }
 
     /** Returns the routes that the client has used. Thread-safe. */
@@ -80,37 +87,64 @@ public final class ShardRoutes {
         return IntStream.range(0, count()).boxed().toList();
     }
 
-    /** Returns the shards that a command without keys covers. A cluster client sends such a command to every node. */
-    List<Integer> covered() {
-        return isClusterPort ? all().stream().filter(this::leads).toList() : all();
+    /** Returns the Redis Cluster node that the client's port appears as; null for the usual port. */
+    @Nullable
+    RedisClusterNode clusterNode() {
+        if (clusterNode == null && isClusterPort) {
+            clusterNode = context.home().clusterNode();
+        }
+        return clusterNode;
     }
 
-    private boolean leads(int shard) {
-        GroupRecord group = locator.directory().shard(shard);
-        return group != null && group.leader().node().equals(locator.cluster().id());
+    /** Whether the client's port stands for one shard. */
+    boolean isShardPort() {
+        RedisClusterNode node = clusterNode();
+        return node != null && node.hasFixedShard();
+    }
+
+    /** Returns the shards that a command without keys covers. A cluster client sends such a command to every master. */
+    List<Integer> covered() {
+        RedisClusterNode node = clusterNode();
+        if (node == null) {
+            return all();
+        }
+        GroupDirectory directory = locator.directory();
+        return node.hasFixedShard()
+                ? List.of(node.shard())
+                : all().stream()
+                        .filter(shard -> node.hasShard(shard, directory))
+                        .toList();
     }
 
     /**
-     * Returns the error that sends a cluster client to the slot's leader; null if this node serves the slot. A node whose replica
+     * Returns the error that sends a cluster client to the slot's leader; null if this port serves the slot. A node whose replica
      * knows better than the directory serves the client itself. So clients are neither sent to a leader that has just failed,
      * nor back and forth while the directory lags.
+     *
+     * @param acceptsReplica whether the command is a read of a client that has sent {@code READONLY}
      */
     @Nullable
-    String redirect(int slot) {
-        GroupRecord group =
-                isClusterPort && slot >= 0 ? locator.directory().shard(HashSlot.shardOf(slot, count())) : null;
-        if (group == null || group.leader().node().equals(locator.cluster().id())) {
+    String redirect(int slot, boolean acceptsReplica) {
+        RedisClusterNode node = slot < 0 ? null : clusterNode();
+        if (node == null) {
+            return null;
+        }
+        int shard = HashSlot.shardOf(slot, count());
+        GroupDirectory directory = locator.directory();
+        GroupRecord group = directory.shard(shard);
+        if (group == null
+                || (node.shard() == shard && acceptsReplica)
+                || (group.leader().node().equals(node.member()) && (node.shard() == shard || !node.hasFixedShard()))) {
             return null;
         }
         NodeStatus replica = locator.replicaStatus(group.name());
-        Map<String, Integer> ports = locator.directory().shards().clusterPorts();
+        ClusterPorts ports = directory.shards().portsOf(group.leader().node());
         return locator.cluster().members().stream()
                 .filter(member -> member.id().equals(group.leader().node()))
                 .filter(leader -> replica == null || replica.leader().equals(Optional.of(leader.address())))
                 .findAny()
                 .flatMap(leader -> HostPort.parse(leader.address()))
-                .map(at -> "MOVED " + slot + " " + at.host() + ":"
-                        + ports.getOrDefault(group.leader().node(), at.port()))
+                .map(at -> "MOVED " + slot + " " + at.host() + ":" + ports.portOf(shard, count(), at.port()))
                 .orElse(null);
     }
 

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.model.group.ClusterPorts;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -66,9 +67,24 @@ public final class ShardSetup {
                         current.shards().count(),
                         wanted);
             }
+            ClusterPorts ports = ClusterPorts.of(options);
+            if (!hasCompared
+                    && ports.count() > 0
+                    && !ports.arePerShard(current.shards().count())) {
+                LOG.warn(
+                        "with fewer cluster ports than shards, a client's KEYS or SCAN can miss keys after a change of leader:"
+                                + " start the node with --cluster-port {}-{}",
+                        options.clusterPort(),
+                        options.clusterPort() + current.shards().count() - 1);
+            }
             hasCompared = true;
-            if (current.shards().clusterPorts().getOrDefault(self, 0) != options.clusterPort()) {
-                step.start(directory.write(DirectoryCommands.clusterPort(self, options.clusterPort())));
+            // Older nodes would take the first port of a range for that of all shards, so they go on naming the usual
+            // port.
+            ClusterPorts recorded = ports.count() > 1 && directory.protocol() < GroupDirectory.EXTENDED_PROTOCOL
+                    ? ClusterPorts.NONE
+                    : ports;
+            if (!current.shards().portsOf(self).equals(recorded)) {
+                step.start(directory.write(DirectoryCommands.clusterPorts(self, recorded)));
             }
         } else if (wanted > 0) {
             step.start(directory

@@ -124,20 +124,9 @@ final class ShardedInfo {
         return numbers;
     }
 
-    /** Describes the node as a master without replicas. */
-    void describeNode(int shards, int unreachable, boolean isClusterPort) {
-        Map<String, String> replication = sections.get("Replication");
-        if (replication != null) {
-            replication.keySet().removeIf(name -> !name.equals("master_repl_offset") && !name.equals("role"));
-            replication.put("role", "master");
-            replication.put("connected_slaves", "0");
-        }
+    void setShardCounts(int shards, int unreachable) {
         set("Cluster", "shards", Integer.toString(shards));
         set("Cluster", "shards_unreachable", Integer.toString(unreachable));
-        if (isClusterPort) {
-            set("Server", "redis_mode", "cluster");
-            set("Cluster", "cluster_enabled", "1");
-        }
     }
 
     private void set(String title, String name, String value) {

@@ -31,6 +31,7 @@ final class ShardedTransaction {
     }
 
     private final ShardRoutes routes;
+    private final ScriptSupplier scripts;
     private @Nullable QueuedCommands queued;
     private int watchedSlot = CommandSlots.NONE;
     private @Nullable GroupRoute watched;
@@ -38,7 +39,8 @@ final class ShardedTransaction {
     /** Whether a {@code WATCH} has failed, so that {@code EXEC} must do nothing. */
     private boolean hasWatchFailed;
 
-    ShardedTransaction(ShardRoutes routes) {
+    ShardedTransaction(ShardRoutes routes, ScriptSupplier scripts) {
+        this.scripts = scripts;
         this.routes = routes;
     }
 
@@ -139,7 +141,9 @@ final class ShardedTransaction {
             exec.answer(Reply::nilArray);
             discard(exec);
         } else {
-            GroupRoute route = routes.routeOf(slot);
+            int shard = routes.shardOf(slot);
+            transaction.commands.forEach(command -> scripts.supply(scripts.scriptsOf(command), shard, exec));
+            GroupRoute route = routes.route(shard);
             routes.send(route, exec.part(commandFor(TransactionRole.BEGIN), routes.context.output()::consume));
             transaction.commands.forEach(
                     command -> routes.send(route, exec.part(command, routes.context.output()::consume)));

@@ -155,9 +155,9 @@ public final class DirectoryCommands {
         return about("synced", shard, version);
     }
 
-    /** Records the port at which a node speaks Redis Cluster; 0 for none. */
-    public static Command clusterPort(String node, int port) {
-        return of("port", List.of(node, port), List.of());
+    /** Records the ports at which a node speaks Redis Cluster. More than one needs {@link GroupDirectory#EXTENDED_PROTOCOL}. */
+    public static Command clusterPorts(String node, ClusterPorts ports) {
+        return of("port", List.of(node, ports.first()), ports.count() > 1 ? List.of(ports.count()) : List.of());
     }
 
     private static Command about(String change, GroupRecord group, Object... arguments) {

@@ -16,8 +16,6 @@ record DirectoryEntry(Command command) {
 
     record Drain(String node, boolean isDrained) {}
 
-    record ClusterPort(String node, int port) {}
-
     record Place(long limit, List<String> nodes) {}
 
     record Move(long placementVersion, List<String> nodes) {}
@@ -41,8 +39,8 @@ record DirectoryEntry(Command command) {
         return new Drain(command.string(2), command.is(3, "true"));
     }
 
-    ClusterPort clusterPort() {
-        return new ClusterPort(command.string(2), (int) number(3));
+    ClusterPorts clusterPorts() {
+        return new ClusterPorts((int) number(3), command.count() > 4 ? (int) number(4) : 1);
     }
 
     String node() {

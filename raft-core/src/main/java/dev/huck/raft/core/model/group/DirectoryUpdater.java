@@ -47,10 +47,7 @@ public final class DirectoryUpdater {
     private static GroupDirectory change(GroupDirectory directory, DirectoryEntry entry) {
         return switch (entry.change()) {
             case "shards" -> shard(directory, entry.shardCount());
-            case "port" -> {
-                DirectoryEntry.ClusterPort change = entry.clusterPort();
-                yield directory.with(directory.shards().withClusterPort(change.node(), change.port()));
-            }
+            case "port" -> directory.with(directory.shards().withClusterPorts(entry.node(), entry.clusterPorts()));
             case "node" -> directory.withNode(entry.node(), entry.attributes());
             case "forget" -> directory.withNode(entry.node(), null);
             case "create" -> create(directory, entry);

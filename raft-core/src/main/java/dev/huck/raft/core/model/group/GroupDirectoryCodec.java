@@ -36,6 +36,7 @@ public final class GroupDirectoryCodec {
             return;
         }
         boolean isExtended = !directory.nodes().isEmpty()
+                || directory.shards().clusterPorts().values().stream().anyMatch(ports -> ports.count() > 1)
                 || directory.groups().values().stream()
                         .anyMatch(group -> group.replacedId() != 0 || group.source() != null);
         out.writeByte(isExtended ? EXTENDED_FORMAT : FORMAT);
@@ -43,7 +44,7 @@ public final class GroupDirectoryCodec {
         out.writeBoolean(directory.isRebalancing());
         out.writeLong(directory.cancellations());
         writeNames(directory.drained(), out);
-        write(directory.shards(), out);
+        write(directory.shards(), isExtended, out);
         if (isExtended) {
             writeNodes(directory.nodes(), out);
         }
@@ -74,7 +75,7 @@ public final class GroupDirectoryCodec {
         return nodes;
     }
 
-    private static void write(ShardTable shards, DataOutput out) throws IOException {
+    private static void write(ShardTable shards, boolean isExtended, DataOutput out) throws IOException {
         out.writeLong(shards.version());
         out.writeInt(shards.count());
         for (long version : shards.synced()) {
@@ -82,21 +83,24 @@ public final class GroupDirectoryCodec {
         }
         out.writeInt(shards.shardsPerNode());
         writeNames(shards.clusterPorts().keySet(), out);
-        for (int port : shards.clusterPorts().values()) {
-            out.writeInt(port);
+        for (ClusterPorts ports : shards.clusterPorts().values()) {
+            out.writeInt(ports.first());
+            if (isExtended) {
+                out.writeInt(ports.count());
+            }
         }
     }
 
-    private static ShardTable readShards(DataInput in) throws IOException {
+    private static ShardTable readShards(boolean isExtended, DataInput in) throws IOException {
         long version = in.readLong();
         List<Long> synced = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             synced.add(in.readLong());
         }
         int shardsPerNode = in.readInt();
-        SortedMap<String, Integer> ports = new TreeMap<>();
+        SortedMap<String, ClusterPorts> ports = new TreeMap<>();
         for (String node : readNames(in)) {
-            ports.put(node, in.readInt());
+            ports.put(node, new ClusterPorts(in.readInt(), isExtended ? in.readInt() : 1));
         }
         return new ShardTable(version, synced, shardsPerNode, ports);
     }
@@ -153,7 +157,7 @@ public final class GroupDirectoryCodec {
         boolean isRebalancing = in.readBoolean();
         long cancellations = in.readLong();
         SortedSet<String> drained = new TreeSet<>(readNames(in));
-        ShardTable shards = readShards(in);
+        ShardTable shards = readShards(isExtended, in);
         SortedMap<String, NodeAttributes> nodes = isExtended ? readNodes(in) : new TreeMap<>();
         SortedMap<String, GroupRecord> groups = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param shardsPerNode the most shards that one node has
  * @param clusterPorts the ports that speak Redis Cluster, by node id
  */
-public record ShardTable(long version, List<Long> synced, int shardsPerNode, SortedMap<String, Integer> clusterPorts) {
+public record ShardTable(
+        long version, List<Long> synced, int shardsPerNode, SortedMap<String, ClusterPorts> clusterPorts) {
     /** The table of a cluster without shards. */
     public static final ShardTable NONE = of(0);
 
@@ -58,6 +59,10 @@ public record ShardTable(long version, List<Long> synced, int shardsPerNode, Sor
         }
     }
 
+    public ClusterPorts portsOf(String node) {
+        return clusterPorts.getOrDefault(node, ClusterPorts.NONE);
+    }
+
     /** Whether every shard has at least the given version of the shared state. */
     public boolean isSynced(long wanted) {
         return synced.stream().allMatch(each -> each >= wanted);
@@ -90,9 +95,9 @@ public record ShardTable(long version, List<Long> synced, int shardsPerNode, Sor
         return most == shardsPerNode ? this : new ShardTable(version + 1, synced, most, clusterPorts);
     }
 
-    ShardTable withClusterPort(String node, int port) {
-        SortedMap<String, Integer> ports = new TreeMap<>(clusterPorts);
-        ports.compute(node, (id, before) -> port == 0 ? null : port);
+    ShardTable withClusterPorts(String node, ClusterPorts changed) {
+        SortedMap<String, ClusterPorts> ports = new TreeMap<>(clusterPorts);
+        ports.compute(node, (id, before) -> changed.first() == 0 ? null : changed);
         return new ShardTable(version, synced, shardsPerNode, ports);
     }
 }

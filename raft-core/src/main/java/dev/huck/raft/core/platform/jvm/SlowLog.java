@@ -71,7 +71,7 @@ public final class SlowLog {
 
     private static List<byte[]> words(Command command) {
         List<byte[]> words = new ArrayList<>();
-        words.add(text(command.name()));
+        words.add(text(command.typedName()));
         int all = command.count() + 1;
         int shown = all > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : all;
         for (int i = 0; i < shown - 1; i++) {

@@ -56,6 +56,11 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     }
 
     @Override
+    public CompletionStage<List<Long>> appliedIndexesOfPeers() {
+        return group.peerTransports.askAppliedIndexes(loop.view().configuration());
+    }
+
+    @Override
     public boolean isStopping() {
         return group.shutdown.isInProgress();
     }

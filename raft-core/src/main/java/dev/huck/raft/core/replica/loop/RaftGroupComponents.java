@@ -206,7 +206,7 @@ final class RaftGroupComponents {
                 record.storeId(),
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
-        this.peerTransports = new PeerTransportCaller(host, thread, peers);
+        this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
         this.requests = new ClientRequestProcessor(host, raft, machine, this::notLeaderError, batches, peers::send);
         // Answers also go to the follower's last seen address, so a follower that has moved receives them before the
         // configuration is updated.

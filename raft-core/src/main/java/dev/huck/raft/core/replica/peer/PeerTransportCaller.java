@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -21,14 +23,20 @@ import org.slf4j.Logger;
 public final class PeerTransportCaller {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
+    /** The one request that the engine answers itself. */
+    private static final Command APPLIED_INDEX = Command.of("applied-index");
+
     private final ProcessResources host;
+    private final LongSupplier appliedIndex;
     private final EventThread timers;
     private final PeerMessenger peers;
     private final Map<Long, CompletableFuture<List<String>>> pendingCalls = new ConcurrentHashMap<>();
     /** Calls count up from the wall clock, so that a late reply to an earlier run matches no call. */
     private final AtomicLong lastCall;
 
-    public PeerTransportCaller(ProcessResources host, EventThread timers, PeerMessenger peers) {
+    public PeerTransportCaller(
+            ProcessResources host, EventThread timers, PeerMessenger peers, LongSupplier appliedIndex) {
+        this.appliedIndex = appliedIndex;
         this.host = host;
         this.timers = timers;
         this.peers = peers;
@@ -50,6 +58,15 @@ public final class PeerTransportCaller {
         return all;
     }
 
+    /** See {@link ClusterAdmin#appliedIndexesOfPeers}. */
+    public CompletionStage<List<Long>> askAppliedIndexes(Configuration configuration) {
+        return configuration.protocol() < GroupDirectory.EXTENDED_PROTOCOL
+                ? CompletableFuture.completedFuture(List.of())
+                : askAll(configuration, APPLIED_INDEX)
+                        .thenApply(
+                                answers -> answers.stream().map(Long::valueOf).toList());
+    }
+
     private CompletionStage<List<String>> ask(Member member, Command command) {
         long call = lastCall.incrementAndGet();
         CompletableFuture<List<String>> answer = new CompletableFuture<>();
@@ -68,6 +85,13 @@ public final class PeerTransportCaller {
 
     /** Answers another member, on the thread for files, because listing many clients would delay the event loop. */
     public void onRequest(TransportMessage.TransportRequest request, String sender) {
+        if (request.command().name().equals(APPLIED_INDEX.name())) {
+            peers.send(
+                    sender,
+                    0,
+                    new TransportMessage.TransportReply(request.call(), Long.toString(appliedIndex.getAsLong())));
+            return;
+        }
         host.files().execute(() -> {
             try {
                 String answer = host.transport().answerPeer(request.command());

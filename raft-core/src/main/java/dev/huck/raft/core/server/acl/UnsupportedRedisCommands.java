@@ -17,12 +17,12 @@ public final class UnsupportedRedisCommands {
                 "replicaof slaveof failover cluster|failover cluster|replicate");
         add(
                 "RAFT commands show and change the membership; see RAFT HELP",
-                "cluster|meet cluster|forget cluster|reset cluster|saveconfig cluster|bumpepoch cluster|replicas"
-                        + " cluster|slaves cluster|set-config-epoch cluster|count-failure-reports");
+                "cluster|meet cluster|forget cluster|reset cluster|saveconfig cluster|bumpepoch"
+                        + " cluster|set-config-epoch cluster|count-failure-reports");
         add(
                 "slots never move between shards; see --shards and RAFT GROUP HELP",
                 "cluster|addslots cluster|addslotsrange cluster|delslots cluster|delslotsrange cluster|flushslots"
-                        + " cluster|setslot cluster|getkeysinslot restore-asking");
+                        + " cluster|setslot restore-asking");
         add("a log entry can't wait for another server; use DUMP and RESTORE", "migrate");
         add("Huck can't run Redis's modules; write a state machine instead", "module|load module|loadex module|unload");
         add("Huck has none of Redis's internals; see INFO and RAFT INFO", "debug pfdebug pfselftest");

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
@@ -123,6 +124,9 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 if (overtakesReads && (next.holdsBackLater || !forwarded.canRecognize(next))) {
                     break;
                 }
+                if (next.holdsBackLater && !next.wasReturned()) {
+                    next.blocking().setFirstSentAt(now);
+                }
                 next.markSent(
                         forward ? new ForwardingState(next.command(), overtakesReads, forwarded.gaps()) : null,
                         now - next.startedAt >= leaderWaitNanos);
@@ -173,6 +177,11 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             if (operation.isReleased()) {
                 blockedClients.onCompletedAtLeader(operation);
                 operation.blocking().resubmit();
+                Command command = operation.command();
+                if (command != null) {
+                    operation.replaceCommand(ResendableBlocking.resent(
+                            state.machine(), command, operation.blocking().takeWaitedNanos(now)));
+                }
                 // The command may have been blocked for hours, which must not count as waiting for a leader.
                 operation.startedAt = now;
             }

@@ -171,6 +171,16 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return appliedIndex;
     }
 
+    /** Like {@link #appliedIndex}, but includes the entries of the current batch. State machine thread only. */
+    public long currentIndex() {
+        return state.index();
+    }
+
+    /** Like {@link #appliedTerm}, but includes the entries of the current batch. State machine thread only. */
+    public long currentTerm() {
+        return state.term();
+    }
+
     /** Returns the term of the last applied entry; 0 until an entry is applied. Thread-safe. */
     public long appliedTerm() {
         return appliedTerm;
@@ -388,6 +398,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
      */
     public CompletionStage<Result> write(Command command) {
         return clients.openInternal().writeAndClose(command);
+    }
+
+    /** Like {@link #write}, but waits for a leader as a client's command does. */
+    public CompletionStage<Result> writeWhenLed(Command command) {
+        return clients.openWaiting().writeAndClose(command);
     }
 
     /** Cancels a blocked command whose client has disconnected. Thread-safe. */

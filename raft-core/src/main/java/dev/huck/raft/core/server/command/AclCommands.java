@@ -178,24 +178,25 @@ final class AclCommands {
         check(client.context().authenticator().user(name), rules, knownCommandNames(client));
         List<String> base = client.context().authenticator().initialRules(name);
         Command write = InternalLogCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules));
-        if (AclRuleParser.hasGroupRule(rules)) {
-            client.answerLater(() -> writeUsers(client, write, true), command);
-        } else {
-            client.write(write);
-        }
+        client.answerInOrder(() -> writeUsers(client, write, AclRuleParser.hasGroupRule(rules)), command);
     }
 
-    /** Changes users through the log. A member without groups could not parse a rule about groups. */
+    /** Changes users through the log, and waits for the other nodes, at which a client may log in next. A member without groups could not parse a rule about groups. */
     static CompletionStage<Consumer<Reply>> writeUsers(GroupChannel client, Command write, boolean hasGroupRule) {
         CompletionStage<Void> supported =
                 hasGroupRule ? client.context().group().requireSupport() : CompletableFuture.completedFuture(null);
-        return supported.thenCompose(done -> client.runner().write(write)).thenApply(result -> reply -> {
-            if (result instanceof Result.Error error) {
-                reply.error(error.message());
-            } else {
-                reply.ok();
-            }
-        });
+        return supported
+                .thenCompose(done -> client.runner().writeWhenLed(write))
+                .thenCompose(result -> {
+                    if (result instanceof Result.Error error) {
+                        return CompletableFuture.completedFuture(reply -> reply.error(error.message()));
+                    }
+                    Consumer<Reply> respond =
+                            result instanceof Result.Int count ? reply -> reply.integer(count.value()) : Reply::ok;
+                    return new PeerApplyBarrier(client.context(), client.runner())
+                            .await()
+                            .thenApply(passed -> respond);
+                });
     }
 
     /**
@@ -222,7 +223,7 @@ final class AclCommands {
         if (names.contains(AclUser.DEFAULT)) {
             throw new CommandException("ERR The 'default' user cannot be removed");
         }
-        client.write(InternalLogCommands.deleteUsers(names));
+        client.answerInOrder(() -> writeUsers(client, InternalLogCommands.deleteUsers(names), false), command);
     }
 
     // ---- subcommands that this node answers locally

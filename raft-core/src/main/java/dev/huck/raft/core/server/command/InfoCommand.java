@@ -151,9 +151,11 @@ final class InfoCommand {
             line.accept("loading_loaded_perc", percent(loading));
             line.accept("loading_eta_seconds", loading.remainingSeconds());
         }));
-        sections.put("Replication", starting == null ? lines(this::replication) : lines(this::replicationAtStartup));
+        sections.put(
+                "Replication",
+                starting == null ? lines(line -> replication(client, line)) : lines(this::replicationAtStartup));
         sections.put("CPU", lines(InfoStatistics::cpu));
-        sections.put("Cluster", lines(this::clusterMode));
+        sections.put("Cluster", lines(line -> clusterMode(client, line)));
         if (starting == null) {
             sections.put("Raft", lines(line -> raft(status, line)));
         }
@@ -174,8 +176,8 @@ final class InfoCommand {
         return String.format(Locale.ROOT, "%.2f", progress.percent());
     }
 
-    private void clusterMode(BiConsumer<String, Object> line) {
-        line.accept("cluster_enabled", options.standalone() ? 0 : 1);
+    private void clusterMode(GroupChannel client, BiConsumer<String, Object> line) {
+        line.accept("cluster_enabled", options.standalone() && !client.isOnClusterPort() ? 0 : 1);
     }
 
     /** Called only on the state machine thread. */
@@ -196,13 +198,13 @@ final class InfoCommand {
             InfoStatistics.stats(client, env.nanoTime(), line);
             client.runner().keyTracker().reportStats(line);
         }));
-        sections.put("Replication", lines(this::replication));
+        sections.put("Replication", lines(line -> replication(client, line)));
         sections.put("CPU", lines(InfoStatistics::cpu));
         Map<String, CallTally> tallies = wantsCommands ? counters.calls.tallies() : Map.of();
         sections.put("Commandstats", lines(line -> InfoStatistics.commands(tallies, line)));
         sections.put("Errorstats", lines(this::errors));
         sections.put("Latencystats", lines(line -> InfoStatistics.latencies(tallies, line)));
-        sections.put("Cluster", lines(this::clusterMode));
+        sections.put("Cluster", lines(line -> clusterMode(client, line)));
         sections.put("Raft", lines(line -> {
             raft(status, line);
             client.runner().reportSessionStats(line);
@@ -242,7 +244,7 @@ final class InfoCommand {
     private void server(NodeStatus status, GroupChannel client, BiConsumer<String, Object> line) {
         long uptime = (env.nanoTime() - started) / 1_000_000_000L;
         line.accept("redis_version", client.redisVersion());
-        line.accept("redis_mode", options.redirect() == Redirect.MOVED ? "cluster" : "standalone");
+        line.accept("redis_mode", isCluster(client) ? "cluster" : "standalone");
         line.accept(
                 "os",
                 System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
@@ -251,10 +253,18 @@ final class InfoCommand {
         line.accept("java_version", Runtime.version());
         line.accept("process_id", ProcessHandle.current().pid());
         line.accept("run_id", String.format(Locale.ROOT, "%016x%024x", status.storeId(), started));
-        line.accept("tcp_port", port(ownAddress(status)));
+        line.accept(
+                "tcp_port",
+                client.isOnClusterPort()
+                        ? options.clusterPort() + client.clusterPortIndex()
+                        : port(ownAddress(status)));
         line.accept("server_time_usec", env.wallNanos() / 1_000);
         line.accept("uptime_in_seconds", uptime);
         line.accept("uptime_in_days", Duration.ofSeconds(uptime).toDays());
+    }
+
+    private boolean isCluster(GroupChannel client) {
+        return options.redirect() == Redirect.MOVED || client.clusterNode() != null;
     }
 
     private String ownAddress(NodeStatus status) {
@@ -304,20 +314,20 @@ final class InfoCommand {
         counters.errors.byCode().forEach((code, count) -> line.accept("errorstat_" + code, "count=" + count));
     }
 
-    private void replication(BiConsumer<String, Object> line) {
+    private void replication(GroupChannel client, BiConsumer<String, Object> line) {
         TopologyView view = topology.view();
-        boolean isMaster = view.leads() || options.standalone();
+        ReplicationRole role = ReplicationRole.of(client, view, options.standalone());
+        boolean isMaster = role.isMaster();
         line.accept("role", isMaster ? "master" : "slave");
         if (!isMaster) {
-            TopologyNode master = view.master;
-            line.accept("master_host", master == null ? "" : master.host());
-            line.accept("master_port", master == null ? 0 : master.port());
-            line.accept("master_link_status", view.hasLeader() ? "up" : "down");
+            line.accept("master_host", role.masterHost());
+            line.accept("master_port", role.masterPort());
+            line.accept("master_link_status", role.isLinkUp() ? "up" : "down");
             line.accept("slave_repl_offset", view.status.appliedIndex());
-            line.accept("slave_read_only", options.forward() ? 0 : 1);
+            line.accept("slave_read_only", options.forward() && client.clusterNode() == null ? 0 : 1);
         }
         snapshotTransfer(isMaster, line);
-        List<TopologyNode> replicas = isMaster && !options.standalone() ? view.replicas() : List.of();
+        List<TopologyNode> replicas = role.replicas();
         line.accept(
                 "connected_slaves",
                 replicas.stream().filter(node -> !node.isSilent()).count());

@@ -6,6 +6,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.SubscriptionType;
@@ -119,11 +120,21 @@ final class PubSubCommands {
         table.add(
                 CommandSpec.of("pubsub|" + name, arity, "pubsub", "loading", "stale")
                         .help(help, arguments),
-                (client, command) -> client.answerLater(
-                        () -> client.runner()
-                                .subscriberReporter()
-                                .latestCounts(client.runner().readBarrier()::passWithin)
-                                .thenApply(counts -> reply -> counts.get().answerPubSub(command, reply)),
-                        command));
+                PubSubCommands::answerQuery);
+    }
+
+    private static void answerQuery(GroupChannel client, Command command) {
+        RedisClusterNode node = client.clusterNode();
+        if (node != null) {
+            client.answerOnMachineThread(
+                    reply -> client.context().pubSub().subscriptions().at(node).answerPubSub(command, reply), command);
+            return;
+        }
+        client.answerLater(
+                () -> client.runner()
+                        .subscriberReporter()
+                        .latestCounts(client.runner().readBarrier()::passWithin)
+                        .thenApply(counts -> reply -> counts.get().answerPubSub(command, reply)),
+                command);
     }
 }

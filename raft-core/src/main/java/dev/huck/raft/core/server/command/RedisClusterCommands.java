@@ -8,11 +8,16 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTips.RequestPolicy;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.RedisClusterNode;
+import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -68,14 +73,28 @@ final class RedisClusterCommands {
         table.add(
                 spec("links", "Returns nothing: RAFT CONFIG and INFO raft show the members."),
                 BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
-        table.add(
-                spec("myid", "Returns this node's id."),
-                BuiltInCommandHandler.answer(
-                        (command, reply) -> reply.text(topology.view().self().id())));
+        addTopology(
+                table,
+                "myid",
+                "Returns this node's id.",
+                null,
+                (view, reply) -> reply.text(view.self().id()),
+                ShardTopology::myId);
+        for (String name : List.of("replicas", "slaves")) {
+            table.add(
+                    CommandSpec.of("cluster|" + name, Arity.arity(2), "stale")
+                            .help("Returns the replicas of a master.", "node-id"),
+                    (client, command) -> answer(
+                            client,
+                            command,
+                            view -> !view.leads(),
+                            (view, reply) -> replicas(view, command.string(1), reply),
+                            (shards, reply) -> shards.replicas(command.string(1), reply)));
+        }
         addTopology(
                 table,
                 "myshardid",
-                "Returns the cluster's id; with shards, this node's id, because each node appears as a master.",
+                "Returns the id that a master shares with its replicas.",
                 null,
                 (view, reply) -> reply.text(RedisTopology.id(view.status.clusterId())),
                 ShardTopology::myShardId);
@@ -97,7 +116,7 @@ final class RedisClusterCommands {
                 table,
                 "slots",
                 "Returns which node leads which slots.",
-                null,
+                view -> false,
                 RedisClusterCommands::slots,
                 ShardTopology::slots);
         table.add(
@@ -107,32 +126,37 @@ final class RedisClusterCommands {
         table.add(
                 CommandSpec.of("cluster|countkeysinslot", Arity.arity(2), "stale")
                         .help("Returns how many keys a slot has. Looks at all keys.", "slot"),
-                this::countKeysInSlot);
+                this::keysInSlot);
+        table.add(
+                CommandSpec.of("cluster|getkeysinslot", Arity.arity(3), "stale", "admin")
+                        .help("Returns keys of a slot. Looks at all keys.", "slot", "count"),
+                this::keysInSlot);
         table.group("cluster", "@connection");
         BuiltInCommandHandler ok = BuiltInCommandHandler.answer((command, reply) -> reply.ok());
-        table.add(ignored("readonly", "loading", "stale", "fast"), ok);
-        table.add(ignored("readwrite", "loading", "stale", "fast"), ok);
-        table.add(ignored("asking", "fast"), ok);
+        table.add(
+                CommandSpec.of("readonly", Arity.arity(0), "loading", "stale", "fast")
+                        .help(
+                                "Lets the cluster port of a shard's replica answer reads. RAFT READ sets how a connection reads."),
+                ok);
+        table.add(
+                CommandSpec.of("readwrite", Arity.arity(0), "loading", "stale", "fast")
+                        .help("Ends READONLY."),
+                ok);
+        table.add(
+                CommandSpec.of("asking", Arity.arity(0), "fast").help("Accepted without effect: slots never move."),
+                ok);
         table.group("server", "@admin", "@dangerous");
         table.add(
                 CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
                         .help("Returns whether this node is the master, which means that it leads."),
                 (client, command) -> client.answer(
-                        reply -> role(
-                                topology.view(),
-                                isStandalone || client.context().group().isSharded(),
-                                reply),
+                        reply -> {
+                            TopologyView view = topology.view();
+                            ReplicationRole.of(client, view, isStandalone).write(view.status.appliedIndex(), reply);
+                        },
                         command));
     }
 
-    private static CommandSpec ignored(String name, String... flags) {
-        return CommandSpec.of(name, Arity.arity(0), flags)
-                .help("Accepted without effect: RAFT READ sets how a connection reads.");
-    }
-
-    /**
-     * @param needsPoll whether a node without shards has to ask the other members; null if the reply shows no health
-     */
     private void addTopology(
             CommandRegistry.Builder<BuiltInCommandHandler> table,
             String name,
@@ -140,29 +164,33 @@ final class RedisClusterCommands {
             @Nullable Predicate<TopologyView> needsPoll,
             BiConsumer<TopologyView, Reply> withoutShards,
             BiConsumer<ShardTopology, Reply> withShards) {
-        table.add(spec(name, help), (client, command) -> {
-            boolean isSharded = client.context().group().isSharded();
-            Function<@Nullable ClusterHealth, Consumer<Reply>> respond = health -> reply -> {
-                TopologyView view = topology.view(health);
-                if (isSharded) {
-                    withShards.accept(
-                            new ShardTopology(view, client.runner().directory().get()), reply);
-                } else {
-                    withoutShards.accept(view, reply);
-                }
-            };
-            if (needsPoll != null && (isSharded || needsPoll.test(topology.view()))) {
-                client.answerLater(
-                        () -> client.context()
-                                .group()
-                                .health()
-                                .recent()
-                                .handle((health, stopped) -> respond.apply(health)),
-                        command);
+        table.add(spec(name, help), (client, command) -> answer(client, command, needsPoll, withoutShards, withShards));
+    }
+
+    /** @param needsPoll whether a node without shards has to ask the other members; null if the reply shows no health */
+    private void answer(
+            GroupChannel client,
+            Command command,
+            @Nullable Predicate<TopologyView> needsPoll,
+            BiConsumer<TopologyView, Reply> withoutShards,
+            BiConsumer<ShardTopology, Reply> withShards) {
+        boolean isSharded = client.context().group().isSharded();
+        Function<@Nullable ClusterHealth, Consumer<Reply>> respond = health -> reply -> {
+            TopologyView view = topology.view(health);
+            if (isSharded) {
+                withShards.accept(
+                        new ShardTopology(view, client.runner().directory().get(), client.clusterNode()), reply);
             } else {
-                client.answer(respond.apply(null), command);
+                withoutShards.accept(view, reply);
             }
-        });
+        };
+        if (needsPoll != null && (isSharded || needsPoll.test(topology.view()))) {
+            client.answerLater(
+                    () -> client.context().group().health().recent().handle((health, stopped) -> respond.apply(health)),
+                    command);
+        } else {
+            client.answer(respond.apply(null), command);
+        }
     }
 
     private static CommandSpec spec(String name, String help) {
@@ -207,8 +235,8 @@ final class RedisClusterCommands {
             reply.array(0);
             return;
         }
-        List<Object> range = new ArrayList<>(List.of(0, HashSlot.COUNT - 1, master.address(master.port())));
-        view.replicas().forEach(replica -> range.add(replica.address(replica.port())));
+        List<Object> range = new ArrayList<>(List.of(0, HashSlot.COUNT - 1, master.address()));
+        view.replicas().forEach(replica -> range.add(replica.address()));
         reply.value(List.of(range));
     }
 
@@ -220,45 +248,49 @@ final class RedisClusterCommands {
         reply.text("nodes");
         reply.array(view.nodes.size());
         for (TopologyNode node : view.nodes) {
-            reply.value(node.details(node.port(), node.equals(view.master) ? "master" : "replica", node.isSilent()));
+            reply.value(node.details(node.equals(view.master) ? "master" : "replica", node.isSilent()));
         }
     }
 
-    private static void role(TopologyView view, boolean isAlwaysMaster, Reply reply) {
-        if (view.leads() || isAlwaysMaster) {
-            List<TopologyNode> replicas = isAlwaysMaster ? List.of() : view.replicas();
-            reply.array(3);
-            reply.text("master");
-            reply.integer(view.status.appliedIndex());
-            reply.array(replicas.size());
-            for (TopologyNode replica : replicas) {
-                reply.value(
-                        List.of(replica.host(), Integer.toString(replica.port()), Long.toString(replica.applied())));
-            }
-            return;
-        }
-        TopologyNode master = view.master;
-        reply.array(5);
-        reply.text("slave");
-        reply.text(master == null ? "" : master.host());
-        reply.integer(master == null ? 0 : master.port());
-        reply.text(view.hasLeader() ? "connected" : "connect");
-        reply.integer(view.status.appliedIndex());
-    }
-
-    /**
-     * Counts the keys in a hash slot. The node knows no keys itself, so it scans all keys of the state machine in
-     * batches.
-     */
-    private void countKeysInSlot(GroupChannel asking, Command command) {
+    private void keysInSlot(GroupChannel asking, Command command) {
         long slot = command.integer(1);
-        if (slot < 0 || slot >= HashSlot.COUNT) {
-            throw new CommandException("ERR Invalid slot");
+        boolean isCount = command.count() == 2;
+        long limit = isCount ? Long.MAX_VALUE : command.integer(2);
+        if (slot < 0 || slot >= HashSlot.COUNT || limit < 0) {
+            throw new CommandException(isCount ? "ERR Invalid slot" : "ERR Invalid slot or number of keys");
         }
         String scan = asking.machine().commands().nameWithTips(tips -> tips.request() == RequestPolicy.CURSOR);
         if (scan == null) {
             throw new CommandException("ERR this program has no command with request_policy:cursor to list its keys");
         }
-        asking.answerLater(() -> new SlotKeyCounter(clients.get(), scan, (int) slot).start(), command);
+        BiConsumer<List<byte[]>, Reply> respond = (keys, reply) -> reply.value(isCount ? keys.size() : keys);
+        GroupDirectory directory = asking.runner().directory().get();
+        RedisClusterNode node = asking.clusterNode();
+        if (node != null && !node.hasSlot((int) slot, directory)) {
+            asking.answer(reply -> respond.accept(List.of(), reply), command);
+            return;
+        }
+        String group = directory.isSharded()
+                ? ShardTable.groupOf(
+                        HashSlot.shardOf((int) slot, directory.shards().count()))
+                : Groups.DEFAULT;
+        asking.answerLater(
+                () -> new SlotKeyFinder(LocalClient.select(clients.get(), group), scan, (int) slot, limit, respond)
+                        .start(),
+                command);
+    }
+
+    static CommandException unknownNode(String id) {
+        return new CommandException("ERR Unknown node " + id);
+    }
+
+    private static void replicas(TopologyView view, String masterId, Reply reply) {
+        if (view.nodes.stream().noneMatch(node -> node.id().equals(masterId))) {
+            throw unknownNode(masterId);
+        } else if (view.master == null || !view.master.id().equals(masterId)) {
+            throw new CommandException("ERR The specified node is not a master");
+        }
+        reply.value(
+                nodes(view).lines().filter(line -> !line.startsWith(masterId)).toList());
     }
 }

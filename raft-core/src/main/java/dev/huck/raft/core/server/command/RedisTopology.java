@@ -30,16 +30,21 @@ final class RedisTopology {
      * @param isSilent whether the member is unresponsive, as far as this node knows
      */
     record TopologyNode(String id, String host, int port, long applied, boolean isSelf, boolean isSilent) {
+        /** Returns the node that one of this member's cluster ports appears as. */
+        TopologyNode at(int clusterPort, String nodeId, boolean isAsked) {
+            return new TopologyNode(nodeId, host, clusterPort, applied, isAsked, isSilent);
+        }
+
         /** Describes the node as {@code CLUSTER SLOTS} does. */
-        List<Object> address(int clientPort) {
-            return List.of(host, clientPort, id, Map.of());
+        List<Object> address() {
+            return List.of(host, port, id, Map.of());
         }
 
         /** Describes the node as {@code CLUSTER SHARDS} does. */
-        Map<String, Object> details(int clientPort, String role, boolean hasFailed) {
+        Map<String, Object> details(String role, boolean hasFailed) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("id", id);
-            fields.put("port", clientPort);
+            fields.put("port", port);
             fields.put("ip", host);
             fields.put("endpoint", host);
             fields.put("role", role);
@@ -159,6 +164,11 @@ final class RedisTopology {
     }
 
     static String id(long store) {
-        return String.format(Locale.ROOT, "%016x%024x", store, 0);
+        return id(store, 0);
+    }
+
+    /** Returns the id of one of several Redis nodes or shards that share a store id or a cluster id. */
+    static String id(long store, int shard) {
+        return String.format(Locale.ROOT, "%016x%024x", store, shard);
     }
 }

@@ -4,10 +4,12 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
+import dev.huck.raft.core.server.pubsub.ClusterPortFilter;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,7 @@ final class ChannelSubscriptions {
     private final StateMachineRunner runner;
     private final ReplyQueue replies;
     private final CommandPipeline pipeline;
+    private final Supplier<@Nullable RedisClusterNode> clusterNode;
     /** The number of subscription commands that are queued but have not run yet. */
     private final AtomicInteger pendingChanges = new AtomicInteger();
 
@@ -46,7 +50,9 @@ final class ChannelSubscriptions {
             ClientMemoryBudget budget,
             StateMachineRunner runner,
             ReplyQueue replies,
-            CommandPipeline pipeline) {
+            CommandPipeline pipeline,
+            Supplier<@Nullable RedisClusterNode> clusterNode) {
+        this.clusterNode = clusterNode;
         this.pubSub = pubSub;
         this.budget = budget;
         this.runner = runner;
@@ -200,7 +206,13 @@ final class ChannelSubscriptions {
     /** Returns the subscriptions of this connection. State machine thread only. */
     private ClientSubscriptions subscriptions() {
         if (subscriptions == null) {
-            subscriptions = new ClientSubscriptions(replies, runner::push, pubSub.subscriptions(), budget);
+            RedisClusterNode node = clusterNode.get();
+            subscriptions = new ClientSubscriptions(
+                    replies,
+                    runner::push,
+                    pubSub.subscriptions(),
+                    budget,
+                    node == null ? null : new ClusterPortFilter(node, runner.directory()::get));
         }
         return subscriptions;
     }

@@ -17,6 +17,7 @@ import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.PartTag;
 import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
@@ -78,7 +79,8 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         this.resolver = new CommandResolver(context);
         this.pipeline = new CommandPipeline(
                 connection, context.replicator(), runner, backpressure, replies, context.metrics(), context.clock());
-        this.subscriptions = new ChannelSubscriptions(context.pubSub(), context.budget(), runner, replies, pipeline);
+        this.subscriptions = new ChannelSubscriptions(
+                context.pubSub(), context.budget(), runner, replies, pipeline, this::clusterNode);
         this.caller = new ConnectionCallerIdentity(
                 connection, replies, runner, context, context.group().name(), principal);
         this.queuer = new MachineCommandQueuer(connection, context, runner, replies, pipeline, caller, subscriptions);
@@ -361,6 +363,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         pipeline.enqueue(QueuedLocalCommand.deferred(replies, starter), command);
     }
 
+    /** Like {@link #answerLater}, for work that writes: the client's later commands wait for the reply. */
+    public void answerInOrder(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
+        pipeline.enqueuePrepared(QueuedLocalCommand.deferred(replies, starter), command);
+    }
+
     /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
     public void closeThenRun(Runnable task, Command command) {
         answerLater(
@@ -489,6 +496,16 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     /** Whether the client has connected to the port that speaks Redis Cluster. Thread-safe. */
     public boolean isOnClusterPort() {
         return connection.isOnClusterPort();
+    }
+
+    /** See {@link ClientConnection#clusterPortIndex}. Thread-safe. */
+    public int clusterPortIndex() {
+        return connection.clusterPortIndex();
+    }
+
+    /** Returns the Redis Cluster node that the client's port appears as; null for the usual port, and without shards. Thread-safe. */
+    public @Nullable RedisClusterNode clusterNode() {
+        return context.group().clusterNodeAt(clusterPortIndex());
     }
 
     /** Returns the Redis version that matches the commands that the cluster has enabled. Thread-safe. */

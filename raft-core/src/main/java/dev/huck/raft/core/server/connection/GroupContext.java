@@ -6,6 +6,7 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.core.engine.ClusterHealthSource;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.acl.Authenticator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,15 @@ public interface GroupContext {
     /** Whether the server's group is the default group of a cluster with shards. */
     default boolean isSharded() {
         return false;
+    }
+
+    /**
+     * Returns the Redis Cluster node that a port appears as; null for the usual port, and without shards.
+     *
+     * @param clusterPortIndex see {@link dev.huck.raft.api.spi.ClientConnection#clusterPortIndex}
+     */
+    default @Nullable RedisClusterNode clusterNodeAt(int clusterPortIndex) {
+        return null;
     }
 
     /** Whether the server's group is a shard. */

@@ -82,6 +82,11 @@ public final class SwitchableConnection implements ClientConnection, SingleReply
     }
 
     @Override
+    public int clusterPortIndex() {
+        return client.clusterPortIndex();
+    }
+
+    @Override
     public String remote() {
         return client.remote();
     }

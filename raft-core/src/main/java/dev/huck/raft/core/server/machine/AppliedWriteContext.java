@@ -63,7 +63,11 @@ public final class AppliedWriteContext implements WriteContext {
 
     /** A pub/sub message for an ordinary channel or for a Redis Cluster shard channel. */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record PublishedMessage(byte[] channel, byte[] content, boolean isSharded) {}
+    public record PublishedMessage(byte[] channel, byte[] content, boolean isSharded, @Nullable MessageSource source) {
+        public PublishedMessage(byte[] channel, byte[] content, boolean isSharded) {
+            this(channel, content, isSharded, null);
+        }
+    }
 
     /**
      * Creates a context for a running node.

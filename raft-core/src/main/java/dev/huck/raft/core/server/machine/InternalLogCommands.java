@@ -84,9 +84,33 @@ public final class InternalLogCommands {
         return Command.of(SessionTag.ENGINE, sharded ? "spublish" : "publish", channel, message);
     }
 
+    /** Like {@link #publish(byte[], byte[], boolean)}, for a shard's message, which may be sent twice. Needs protocol 5. */
+    public static Command publish(PublishedMessage message, MessageSource source) {
+        return Command.of(
+                SessionTag.ENGINE,
+                message.isSharded() ? "spublish" : "publish",
+                message.channel(),
+                message.content(),
+                source.group(),
+                source.term(),
+                source.index(),
+                source.ordinal());
+    }
+
+    private static PublishedMessage messageOf(Command publish) {
+        return new PublishedMessage(
+                publish.bytes(1),
+                publish.bytes(2),
+                publish.is(0, "spublish"),
+                publish.count() == 3
+                        ? null
+                        : new MessageSource(
+                                publish.integer(3), publish.integer(4), publish.integer(5), publish.integer(6)));
+    }
+
     /** Whether a command was built by {@link #publish}, on any node. */
     public static boolean isPublish(Command command) {
-        return command.count() == 3
+        return (command.count() == 3 || command.count() == 7)
                 && command.name().equals(SessionTag.ENGINE)
                 && (command.is(0, "publish") || command.is(0, "spublish"));
     }
@@ -163,8 +187,7 @@ public final class InternalLogCommands {
                 // The blocked client is answered right after this command.
                 reply.integer(state.blockedCommands().contains(targetOf(command)) ? 1 : 0);
             } else if (isPublish(command)) {
-                PublishedMessage message =
-                        new PublishedMessage(command.bytes(1), command.bytes(2), command.is(0, "spublish"));
+                PublishedMessage message = messageOf(command);
                 context.publish(message);
                 reply.nodeLocalInteger(context.receivers(message));
             } else if (SubscriberCountTable.isChange(command)) {

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.pubsub;
 
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
@@ -39,6 +40,7 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     private final SubscriptionRegistry subscriptions;
     private final Map<SubscriptionType, Set<ByteBuffer>> names = new EnumMap<>(SubscriptionType.class);
     private final ClientMemoryBudget budget;
+    private final @Nullable ClusterPortFilter filter;
     /** The bytes that this connection's subscriptions are charged to the memory budget. */
     private long chargedBytes;
 
@@ -66,8 +68,14 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
         void push(ReplyQueue replies, Consumer<ReplySink> message);
     }
 
+    /** @param filter null at the usual port */
     public ClientSubscriptions(
-            ReplyQueue replies, MessageSender sender, SubscriptionRegistry subscriptions, ClientMemoryBudget budget) {
+            ReplyQueue replies,
+            MessageSender sender,
+            SubscriptionRegistry subscriptions,
+            ClientMemoryBudget budget,
+            @Nullable ClusterPortFilter filter) {
+        this.filter = filter;
         this.budget = budget;
         this.replies = replies;
         this.sender = sender;
@@ -200,7 +208,15 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
     }
 
     @Override
+    public boolean isAt(RedisClusterNode node) {
+        return filter != null && filter.node().equals(node);
+    }
+
+    @Override
     public void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message) {
+        if (filter != null && !filter.accepts(message)) {
+            return;
+        }
         push(to -> {
             to.push(kind == SubscriptionType.PATTERN ? 4 : 3);
             to.text(kind.message);

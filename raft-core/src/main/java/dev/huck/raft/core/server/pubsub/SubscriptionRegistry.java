@@ -3,8 +3,10 @@ package dev.huck.raft.core.server.pubsub;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.MessageSource;
 import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.SubscriptionKey;
 import dev.huck.raft.core.server.machine.SubscriptionType;
@@ -18,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -47,6 +50,9 @@ public final class SubscriptionRegistry implements SubscriberCounts {
          */
         void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message);
 
+        /** Whether the subscriber has connected to the cluster port of a Redis Cluster node. */
+        boolean isAt(RedisClusterNode node);
+
         /** Reports that this subscriber has missed messages, which can't be recovered. */
         void onMessagesMissed();
 
@@ -73,7 +79,16 @@ public final class SubscriptionRegistry implements SubscriberCounts {
     private int publishedInEntry;
 
     private Consumer<SubscriptionKey> onCountChanged = key -> {};
-    private Consumer<PublishedMessage> onPublished = message -> {};
+    private PublicationListener onPublished = (message, index, ordinal) -> {};
+
+    /** The source of each shard's last delivered message, by the id of its group. Thread-safe. */
+    private final Map<Long, MessageSource> lastDelivered = new ConcurrentHashMap<>();
+
+    /** Receives every message that a committed command publishes. */
+    public interface PublicationListener {
+        /** @param ordinal the message's number among those of its entry */
+        void onPublished(PublishedMessage message, long index, int ordinal);
+    }
 
     public SubscriptionRegistry() {
         for (SubscriptionType kind : SubscriptionType.values()) {
@@ -141,12 +156,24 @@ public final class SubscriptionRegistry implements SubscriberCounts {
             return;
         }
         deliveredInEntry = publishedInEntry;
+        MessageSource source = message.source();
+        if (source != null) {
+            if (isDelivered(source)) {
+                return;
+            }
+            lastDelivered.put(source.group(), source);
+        }
         send(message);
-        onPublished.accept(message);
+        onPublished.onPublished(message, index, publishedInEntry);
     }
 
-    /** Sets the receiver of every message that a committed command publishes. */
-    public void onPublished(Consumer<PublishedMessage> receiver) {
+    /** Whether this node has delivered a shard's message, or a later one. Thread-safe. */
+    public boolean isDelivered(MessageSource source) {
+        MessageSource last = lastDelivered.get(source.group());
+        return last != null && source.compareTo(last) <= 0;
+    }
+
+    public void onPublished(PublicationListener receiver) {
         onPublished = receiver;
     }
 
@@ -228,6 +255,36 @@ public final class SubscriptionRegistry implements SubscriberCounts {
             forEachPatternMatch(channel, (pattern, subscriber) -> count[0]++);
         }
         return count[0];
+    }
+
+    /** Like {@link #count(byte[], boolean)}, for the subscribers at one cluster port. */
+    public int countAt(RedisClusterNode node, byte[] channel, boolean sharded) {
+        int[] count = {
+            at(node).subscribers(sharded ? SubscriptionType.SHARD : SubscriptionType.CHANNEL, ByteBuffer.wrap(channel))
+        };
+        if (!sharded) {
+            forEachPatternMatch(channel, (pattern, subscriber) -> count[0] += subscriber.isAt(node) ? 1 : 0);
+        }
+        return count[0];
+    }
+
+    /** Returns a view of the subscribers at one cluster port, because cluster clients add up the counts of all nodes. */
+    public SubscriberCounts at(RedisClusterNode node) {
+        return new SubscriberCounts() {
+            @Override
+            public int subscribers(SubscriptionType kind, ByteBuffer name) {
+                return (int) of(kind).getOrDefault(name, Set.of()).stream()
+                        .filter(subscriber -> subscriber.isAt(node))
+                        .count();
+            }
+
+            @Override
+            public Collection<ByteBuffer> names(SubscriptionType kind) {
+                return of(kind).keySet().stream()
+                        .filter(name -> subscribers(kind, name) > 0)
+                        .toList();
+            }
+        };
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class BlockingState {
     private Phase phase = Phase.NEVER_BLOCKED;
     private @Nullable CommandPosition position;
     private long rank = ClientRequest.NO_RANK;
+    private long sentAt;
     private boolean isReleased;
     private boolean isOrphan;
     private boolean isLeaderNotified;
@@ -69,6 +70,18 @@ public final class BlockingState {
         rank = position == null ? rank : rankOf(position);
         position = null;
         isReleased = false;
+    }
+
+    /** Records the time from which the command's timeout runs. */
+    public void setFirstSentAt(long now) {
+        sentAt = now;
+    }
+
+    /** Returns how long the command has waited since it was first sent, or since the last call. */
+    public long takeWaitedNanos(long now) {
+        long waited = now - sentAt;
+        sentAt = now;
+        return waited;
     }
 
     public static long rankOf(CommandPosition blocked) {

@@ -252,6 +252,11 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         }
     }
 
+    /** Replaces the command of a returned operation. */
+    public void replaceCommand(Command other) {
+        command = other;
+    }
+
     /** Whether this write was forwarded ahead of a waiting read, which must run when the write is found in the log. */
     public boolean overtakesReads() {
         return forwarding != null && forwarding.overtakesReads;

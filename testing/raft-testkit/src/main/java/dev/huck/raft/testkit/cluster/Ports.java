@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /** Finds free ports for nodes that are to be stopped and restarted at the same address. */
 public final class Ports {
@@ -31,22 +32,38 @@ public final class Ports {
      *
      * @return the port
      */
-    public static synchronized int free() {
+    public static int free() {
+        return freeRange(1);
+    }
+
+    /**
+     * Like {@link #free}, for consecutive ports.
+     *
+     * @param count how many ports
+     * @return the first port
+     */
+    public static synchronized int freeRange(int count) {
         for (int tries = 0; tries < 1_000; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.setReuseAddress(false);
-                InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-                socket.bind(address);
-                RESERVED.add(new DatagramSocket(address));
-                if (RESERVED.size() > MAX_RESERVED_PORTS) {
-                    RESERVED.remove().close();
-                }
-                return port;
-            } catch (IOException e) {
-                // The port is in use: try another.
+            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST - count);
+            if (IntStream.range(first, first + count).allMatch(Ports::reserve)) {
+                return first;
             }
         }
         throw new UncheckedIOException(new IOException("no free port from " + FIRST + " to " + LAST));
+    }
+
+    private static boolean reserve(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(false);
+            InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+            socket.bind(address);
+            RESERVED.add(new DatagramSocket(address));
+            if (RESERVED.size() > MAX_RESERVED_PORTS) {
+                RESERVED.remove().close();
+            }
+            return true;
+        } catch (IOException inUse) {
+            return false;
+        }
     }
 }

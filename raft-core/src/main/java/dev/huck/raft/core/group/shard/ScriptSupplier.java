@@ -1,0 +1,52 @@
+package dev.huck.raft.core.group.shard;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.internal.ShardedScripts;
+import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.group.routing.RoutedCommand;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Sends a shard the scripts that one client's command names, before that command, if the node has them and the shard may not. A retry
+ * after {@code NOSCRIPT} would come too late in a transaction or pipeline. Guarded by the router's lock.
+ */
+final class ScriptSupplier {
+    private record Delivery(CachedScript script, int shard) {}
+
+    private final ShardRoutes routes;
+    private final Set<Delivery> inFlight = new HashSet<>();
+
+    ScriptSupplier(ShardRoutes routes) {
+        this.routes = routes;
+    }
+
+    /** Returns the scripts that a command names, and lets the node remember a script that the command contains. */
+    List<CachedScript> scriptsOf(Command command) {
+        GroupChannel home = routes.context.home();
+        return home.machine().sharding() instanceof ShardedScripts scripts
+                ? scripts.scriptsOf(command, home.runner().startup().versionInUse())
+                : List.of();
+    }
+
+    void supply(Collection<CachedScript> named, int shard, RoutedCommand request) {
+        if (named.isEmpty() || !(routes.context.home().machine().sharding() instanceof ShardedScripts scripts)) {
+            return;
+        }
+        for (CachedScript script : named) {
+            if (script.isDue(shard, request.since()) && inFlight.add(new Delivery(script, shard))) {
+                routes.send(routes.route(shard), request.asOwner().part(scripts.cacheWrite(script), reply -> {
+                    routes.context.output().consume(reply);
+                    inFlight.remove(new Delivery(script, shard));
+                    if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
+                        script.confirm(shard, request.since());
+                    }
+                }));
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Waits until the other members have applied all entries that this node has applied. A member that is down or far behind is not awaited. */
+final class PeerApplyBarrier {
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final long startedAt;
+    private final CompletableFuture<Void> passed = new CompletableFuture<>();
+
+    PeerApplyBarrier(SharedConnectionContext context, StateMachineRunner runner) {
+        this.context = context;
+        this.runner = runner;
+        this.startedAt = context.clock().getAsLong();
+    }
+
+    /** Returns a stage that never fails. */
+    CompletionStage<Void> await() {
+        runner.execute(() -> poll(runner.currentIndex()));
+        return passed;
+    }
+
+    private void poll(long index) {
+        context.cluster().appliedIndexesOfPeers().whenComplete((indexes, failure) -> {
+            boolean isLagging = failure == null && indexes.stream().anyMatch(applied -> applied < index);
+            if (isLagging && context.clock().getAsLong() - startedAt < TIMEOUT_NANOS) {
+                runner.schedule(RETRY_NANOS, () -> poll(index));
+            } else {
+                passed.complete(null);
+            }
+        });
+    }
+}

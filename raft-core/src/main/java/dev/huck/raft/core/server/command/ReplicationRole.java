@@ -1,0 +1,57 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.model.group.RedisClusterNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code ROLE} and {@code INFO replication} say about the node that a client has connected to.
+ *
+ * @param master the master of a replica; null if it is unknown
+ */
+record ReplicationRole(boolean isMaster, List<TopologyNode> replicas, @Nullable TopologyNode master, boolean isLinkUp) {
+    static ReplicationRole masterOf(List<TopologyNode> replicas) {
+        return new ReplicationRole(true, replicas, null, false);
+    }
+
+    static ReplicationRole replicaOf(@Nullable TopologyNode master, boolean isLinkUp) {
+        return new ReplicationRole(false, List.of(), master, isLinkUp);
+    }
+
+    static ReplicationRole of(GroupChannel client, TopologyView view, boolean isStandalone) {
+        RedisClusterNode node = client.clusterNode();
+        if (node != null && node.hasFixedShard()) {
+            return new ShardTopology(view, client.runner().directory().get(), node).role();
+        } else if (isStandalone || client.context().group().isSharded()) {
+            return masterOf(List.of());
+        }
+        return view.leads() ? masterOf(view.replicas()) : replicaOf(view.master, view.hasLeader());
+    }
+
+    String masterHost() {
+        return master == null ? "" : master.host();
+    }
+
+    int masterPort() {
+        return master == null ? 0 : master.port();
+    }
+
+    /** Writes the reply to {@code ROLE}. */
+    void write(long offset, Reply reply) {
+        if (isMaster) {
+            reply.value(List.of(
+                    "master",
+                    offset,
+                    replicas.stream()
+                            .map(node ->
+                                    List.of(node.host(), Integer.toString(node.port()), Long.toString(node.applied())))
+                            .toList()));
+        } else {
+            reply.value(List.of("slave", masterHost(), masterPort(), isLinkUp ? "connected" : "connect", offset));
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.huck.raft.core.server.pubsub;
+
+import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.RedisClusterNode;
+import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the messages for a subscriber at a cluster port. A node of a Redis Cluster sends only the events of its own keys, so
+ * clients subscribe at every master.
+ */
+public record ClusterPortFilter(RedisClusterNode node, Supplier<GroupDirectory> directory) {
+    private static final byte[] KEYSPACE = "__keyspace@0__:".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] KEYEVENT = "__keyevent@0__:".getBytes(StandardCharsets.US_ASCII);
+
+    boolean accepts(PublishedMessage message) {
+        byte[] key = message.isSharded() ? null : keyOfEvent(message);
+        return key == null || node.hasSlot(HashSlot.of(key), directory.get());
+    }
+
+    private static byte @Nullable [] keyOfEvent(PublishedMessage message) {
+        byte[] channel = message.channel();
+        if (startsWith(channel, KEYSPACE)) {
+            return Arrays.copyOfRange(channel, KEYSPACE.length, channel.length);
+        }
+        return startsWith(channel, KEYEVENT) ? message.content() : null;
+    }
+
+    private static boolean startsWith(byte[] channel, byte[] prefix) {
+        return channel.length >= prefix.length && Arrays.equals(channel, 0, prefix.length, prefix, 0, prefix.length);
+    }
+}
