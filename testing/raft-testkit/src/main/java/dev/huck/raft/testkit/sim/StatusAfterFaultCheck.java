@@ -113,10 +113,12 @@ final class StatusAfterFaultCheck {
         differences = current;
     }
 
-    /** A redirect leaves the read to another node, and a group may have been dropped meanwhile. */
+    /** A redirect or a removed node leaves the read to another node, and a group may have been dropped meanwhile. */
     private static boolean saysNothingAboutTheGroup(Result read) {
         return read instanceof Result.Error error
-                && (error.message().startsWith("TRY ") || error.message().startsWith("NOTFOUND "));
+                && (error.message().startsWith("TRY ")
+                        || error.message().startsWith("CLUSTERDOWN this node is not a member")
+                        || error.message().startsWith("NOTFOUND "));
     }
 
     private void later(Runnable work) {

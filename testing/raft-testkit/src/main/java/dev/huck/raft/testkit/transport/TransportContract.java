@@ -244,6 +244,15 @@ public abstract class TransportContract {
     /** A control frame overtakes queued snapshot frames. */
     @Test
     public void whatIsUrgentOvertakesASnapshot() throws IOException {
+        // Separate connections race each other. A transport with a single queue fails every attempt.
+        boolean overtakes = false;
+        for (int attempt = 0; attempt < 10 && !overtakes; attempt++) {
+            overtakes = controlFrameOvertakesSnapshot();
+        }
+        assertTrue(overtakes, "a vote had to wait until a whole snapshot was sent");
+    }
+
+    private boolean controlFrameOvertakesSnapshot() throws IOException {
         try (FakeGateway from = open().start();
                 FakeGateway to = open()) {
             // The peer does not read yet, so all but the first frames are queued.
@@ -260,7 +269,7 @@ public abstract class TransportContract {
                 next = poll(to);
             }
             // Frames may be lost while a peer can't be reached, but a vote must not wait behind a snapshot.
-            assertTrue(before < 15, "a vote had to wait until a whole snapshot was sent");
+            return before < 15;
         }
     }
 
