@@ -267,6 +267,8 @@ class AclPermissionsTest {
     @Test
     void everyCommandHasAclCategoriesThatMatchRedis() {
         Map<String, Set<String>> redis = redisCategories();
+        // It lists keys with the node's rights, whatever the program lets the user list.
+        redis.put("cluster|getkeysinslot", Set.of("admin", "dangerous", "slow"));
         assertTrue(
                 commands.stream().filter(each -> redis.containsKey(each.name())).count() > 100);
         Map<String, String> wrong = new TreeMap<>();
