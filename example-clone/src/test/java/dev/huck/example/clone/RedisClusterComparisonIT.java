@@ -85,8 +85,13 @@ class RedisClusterComparisonIT {
                 // Both clients still know the old master.
                 compareAtAllMasters(Command.of("KEYS", "*"));
                 compare("SCAN", ClusterApplication::scanAllMasters);
+                compareAtAllMasters(Command.of("FUNCTION", "LIST", "LIBRARYNAME", "one"));
                 compareInSlot(
                         shard, Command.of("INCR", "{" + ClusterPortFixture.KEY_OF_SHARD.get(shard) + "}failovers"));
+                // The new master would confirm the latest change of a library once more.
+                compareAtAllMasters(Command.of("FUNCTION", "FLUSH"));
+                // A replica of Redis lacks the consumers of a stream that have read nothing.
+                compareAtAllMasters(Command.of("FLUSHALL"));
             }
         }
         System.out.println("compared: " + counts);
@@ -282,7 +287,14 @@ class RedisClusterComparisonIT {
     }
 
     private static List<List<String>> comparable(List<List<String>> replies) {
+        // If a transaction has both faults, Redis's error depends on their order.
+        boolean isAborted = replies.get(0).equals(List.of("$OK"))
+                && replies.stream().limit(replies.size() - 1).anyMatch(reply -> reply.get(0)
+                        .startsWith("-"));
         return replies.stream()
+                .map(reply -> isAborted && reply.get(0).startsWith("-CROSSSLOT")
+                        ? List.of("-EXECABORT Transaction discarded because of previous errors.")
+                        : reply)
                 .map(reply -> ReplyComparison.comparable(Command.of("EXEC"), reply))
                 .toList();
     }

@@ -212,6 +212,24 @@ class ShardPortsTest {
     }
 
     @Test
+    void eachMasterConfirmsTheRemovalOfAPasswordAndASelectorIsAddedOnce() throws Exception {
+        RespTestClient first = nodes.connectToMaster(0);
+        assertEquals("[OK]", pipeline(first, "ACL SETUSER rotated on >old >new"));
+        for (int shard = 0; shard < SHARDS; shard++) {
+            assertEquals("OK", nodes.connectToMaster(shard).call("ACL", "SETUSER", "rotated", "<old", "(~a* +get)"));
+        }
+        assertEquals(1, ((List<?>) ((List<?>) first.call("ACL", "GETUSER", "rotated")).get(11)).size());
+        assertEquals(
+                "[ERR, OK, OK, WRONGPASS]",
+                pipeline(
+                        first,
+                        "ACL SETUSER rotated <typo",
+                        "ACL SETUSER rotated >old",
+                        "ACL SETUSER rotated <old",
+                        "AUTH rotated old"));
+    }
+
+    @Test
     void confirmedUserCanLogInAtEveryNode() throws Exception {
         RespTestClient admin = nodes.connectToUsualPort(nodes.cluster.leader());
         List<RespTestClient> others = List.of(nodes.connect(1, 0), nodes.connect(2, 0), nodes.connect(3, 0));

@@ -127,13 +127,19 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
 
     private void emit(String event, byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
         StoredValue value = after == null ? before : after;
+        boolean setsDeadline =
+                after != null && event.equals("set") && after.deadline() != ExpiryIndex.NONE && !keepsDeadline();
+        boolean isExpireFirst = setsDeadline && command.name().equals("msetex");
+        if (isExpireFirst) {
+            sink.event('g', "expire", key);
+        }
         if (value != null && (after != null || REMOVING_EVENTS.contains(event))) {
             boolean isGeneric = GENERIC_EVENTS.contains(event) || event.startsWith("rename");
             sink.event(isGeneric ? 'g' : letter(value.kind()), event, key);
         }
         if (after == null) {
             sink.event('g', event.equals("rename_from") ? event : "del", key);
-        } else if (event.equals("set") && after.deadline() != ExpiryIndex.NONE && !keepsDeadline()) {
+        } else if (setsDeadline && !isExpireFirst) {
             sink.event('g', "expire", key);
         } else if (event.equals("xadd") && length(after) <= length(before)) {
             sink.event('t', "xtrim", key);

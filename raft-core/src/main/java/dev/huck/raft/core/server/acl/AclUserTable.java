@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the same on every node, and snapshots include it. Immutable, because connections read it on other threads.
  *
  * @param users the users sorted by name; includes {@code default} only after that user has been changed
+ * @param latestSet the name and the rules, if {@link #set} has made this table. Not part of a snapshot
  */
-public record AclUserTable(SortedMap<String, AclUser> users) {
+public record AclUserTable(SortedMap<String, AclUser> users, List<String> latestSet) {
     /** The tag byte that precedes the user table in a snapshot. Other sections of a snapshot have other tags. */
     public static final byte FORMAT = 3;
 
@@ -26,6 +28,19 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
 
     public AclUserTable {
         users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
+    }
+
+    public AclUserTable(SortedMap<String, AclUser> users) {
+        this(users, List.of());
+    }
+
+    /** Whether the latest change of any user has applied these rules to this user. */
+    boolean isResultOf(String name, List<String> rules) {
+        return latestSet.equals(words(name, rules));
+    }
+
+    private static List<String> words(String name, List<String> rules) {
+        return Stream.concat(Stream.of(name), rules.stream()).toList();
     }
 
     /** Whether this is the same instance as another table. Each change creates a new instance. */
@@ -52,7 +67,7 @@ public record AclUserTable(SortedMap<String, AclUser> users) {
         }
         TreeMap<String, AclUser> changed = new TreeMap<>(users);
         changed.put(name, AclRuleParser.apply(before, rules, KnownCommandNames.ANY));
-        return new AclUserTable(changed);
+        return new AclUserTable(changed, words(name, rules));
     }
 
     /** Removes users; those that do not exist are skipped. */

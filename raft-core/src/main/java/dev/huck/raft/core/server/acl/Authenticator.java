@@ -123,6 +123,11 @@ public final class Authenticator {
         return user == null && name.equals(AclUser.DEFAULT) ? startupDefaultUser : user;
     }
 
+    /** See {@link AclUserTable#isResultOf}. */
+    public boolean isLatestChange(String name, List<String> rules) {
+        return table().isResultOf(name, rules);
+    }
+
     /** Returns the initial rules of a user that is not in the cluster's user table yet. */
     public List<String> initialRules(String name) {
         return name.equals(AclUser.DEFAULT) ? startupDefaultUser.rules() : List.of();

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,8 +178,23 @@ final class AclCommands {
         List<String> rules = words(command, 2);
         check(client.context().authenticator().user(name), rules, knownCommandNames(client));
         List<String> base = client.context().authenticator().initialRules(name);
-        Command write = InternalLogCommands.setUser(name, base, AclRuleParser.withoutPasswords(rules));
-        client.answerInOrder(() -> writeUsers(client, write, AclRuleParser.hasGroupRule(rules)), command);
+        List<String> logged = AclRuleParser.withoutPasswords(rules);
+        Supplier<CompletionStage<Consumer<Reply>>> write = () ->
+                writeUsers(client, InternalLogCommands.setUser(name, base, logged), AclRuleParser.hasGroupRule(rules));
+        // A cluster client sends the command to every master, and these rules would fail or add up when repeated.
+        boolean mayBeRepetition = client.isOnClusterPort()
+                && logged.stream().anyMatch(rule -> rule.startsWith("!") || rule.startsWith("("));
+        client.answerInOrder(
+                mayBeRepetition
+                        ? () -> client.runner()
+                                .readBarrier()
+                                .pass()
+                                .thenCompose(passed ->
+                                        client.context().authenticator().isLatestChange(name, logged)
+                                                ? CompletableFuture.<Consumer<Reply>>completedFuture(Reply::ok)
+                                                : write.get())
+                        : write,
+                command);
     }
 
     /** Changes users through the log, and waits for the other nodes, at which a client may log in next. A member without groups could not parse a rule about groups. */
