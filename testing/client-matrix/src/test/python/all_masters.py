@@ -7,12 +7,23 @@ import logging
 import sys
 
 import redis
-from redis.cluster import ClusterNode, RedisCluster
+from redis.cluster import ClusterNode, NodesManager, RedisCluster
 
 logging.disable()  # redis-py 4.3 logs a traceback for each redirection.
 application, key, _, *addresses = sys.argv[1:]
 nodes = [(host, int(port)) for host, port in (address.rsplit(":", 1) for address in addresses)]
 keys = sorted(f"{key}-scanned-{i}".encode() for i in range(100))
+
+
+def node_with_role(manager, host, port, role, cache, find=NodesManager._get_or_create_cluster_node):
+    """redis-py 4.3 keeps the role of a node that it knows, and so leaves out new masters, also in a Redis Cluster."""
+    node = find(manager, host, port, role, cache)
+    node.server_type = role
+    return node
+
+
+if redis.VERSION < (4, 4):
+    NodesManager._get_or_create_cluster_node = node_with_role
 
 
 def connect():
@@ -29,11 +40,9 @@ def scan(number):
 
 
 def functions(number):
-    try:
-        client.function_load(f"#!lua name=l{number}\nredis.register_function('f{number}', function() return 1 end)")
-        client.function_delete(f"l{number}")
-    except redis.ResponseError as problem:
-        raise ValueError(f"WRONG reply: {problem}" if "Library" in str(problem) else repr(problem)) from problem
+    """When a node stops, the client repeats a command at all masters, of which some refuse it, as in Redis."""
+    client.function_load(f"#!lua name=l{number}\nredis.register_function('f{number}', function() return 1 end)")
+    client.function_delete(f"l{number}")
 
 
 def flush(number):

@@ -165,8 +165,10 @@ class ShardedClusterClientsIT {
         List<Integer> before = runs.stream().map(run -> run.stats(phase).done).toList();
         long end = System.nanoTime() + Await.TIMEOUT.toNanos();
         for (int i = 0; i < runs.size(); i++) {
-            boolean hasWritten = runs.get(i).awaitDone(before.get(i) + WRITES, end);
             String client = runs.get(i).row.client();
+            // Each step of that client changes the functions at every master, twice.
+            int writes = client.endsWith("functions") ? WRITES / SHARDS : WRITES;
+            boolean hasWritten = runs.get(i).awaitDone(before.get(i) + writes, end);
             expectations.add(() -> assertTrue(hasWritten, client + " has stopped writing at: " + name));
         }
         awaitClusterCheck(node);
