@@ -120,6 +120,20 @@ tests:
           - labels: '{instance="a"}'
             value: 2
 
+  - name: a standby that is cut off, beside one that keeps up
+    interval: 1m
+    input_series:
+      - series: huck_standby_lag_seconds{instance="a"}
+        values: 0+60x10
+      - series: huck_standby_lag_seconds{instance="b"}
+        values: 0.5x10
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HuckStandbyIsBehind", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+
   - name: a disk that fills up, beside one with room
     interval: 10m
     input_series:

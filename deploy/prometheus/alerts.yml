@@ -155,6 +155,14 @@ groups:
           summary: "The newest backup of {{ $labels.instance }} is overdue"
           description: "Check the folder that --backup-dir names, and that the node knows a leader."
 
+      - alert: HuckStandbyIsBehind
+        expr: huck_standby_lag_seconds > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ $labels.instance }} lacks the latest writes of its source"
+          description: "Check that bin/clone follow runs and reaches the source, before the source's backlog overflows."
+
       # Lower the threshold if your certificates are renewed less than 14 days before they expire.
       - alert: HuckCertificateExpiresSoon
         expr: huck_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400

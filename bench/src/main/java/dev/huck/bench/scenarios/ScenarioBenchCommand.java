@@ -52,6 +52,7 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
             new IdleAndSlowClientsScenario(),
             new MisbehavingClientsScenario(),
             new TlsOverheadScenario(),
+            new FollowedClusterScenario(),
             new SingleNodeScenario(),
             new ThroughputScenario(),
             new ManyKeysScenario(),

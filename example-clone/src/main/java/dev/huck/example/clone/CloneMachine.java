@@ -1,10 +1,13 @@
 package dev.huck.example.clone;
 
 import dev.huck.example.clone.command.blocking.PopRedelivery;
+import dev.huck.example.clone.command.dump.CommandEffects;
 import dev.huck.example.clone.command.dump.DumpRestoreCommands;
 import dev.huck.example.clone.command.dump.RdbSyncCommand;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.RedisImportProgress;
+import dev.huck.example.clone.command.dump.ReplicationCommands;
+import dev.huck.example.clone.command.dump.ReplicationStream;
 import dev.huck.example.clone.command.geo.GeoCommands;
 import dev.huck.example.clone.command.geo.GeoSearchCommands;
 import dev.huck.example.clone.command.hash.HashCommands;
@@ -18,6 +21,7 @@ import dev.huck.example.clone.command.key.RecentScanCursors;
 import dev.huck.example.clone.command.key.RenameCopyCommands;
 import dev.huck.example.clone.command.key.ScanCommands;
 import dev.huck.example.clone.command.key.ScanCursors;
+import dev.huck.example.clone.command.key.ShardCheckCommands;
 import dev.huck.example.clone.command.key.SortCommand;
 import dev.huck.example.clone.command.list.ListCommands;
 import dev.huck.example.clone.command.list.ListIndexCommands;
@@ -72,6 +76,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.LoggedRefusals;
 import dev.huck.raft.api.internal.ReadPrefetcher;
 import java.io.DataInput;
@@ -80,6 +85,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
@@ -95,6 +101,9 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
     private final GrantedMemory memory;
     private final RedisImportCommands imports;
     private final RdbSyncCommand exports;
+    private final ReplicationStream stream;
+    private final ReplicationCommands replication;
+    private final ShardCheckCommands shardCheck;
     private final CloneSharding sharding;
     private final CommandTable commands;
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
@@ -117,7 +126,10 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         transactions = new TransactionCommands(database, readyKeys, eviction);
         scripts = new ScriptCommands(database, readyKeys, eviction);
         imports = new RedisImportCommands(database, readyKeys, scripts);
-        exports = new RdbSyncCommand(database, scripts);
+        stream = new ReplicationStream(database);
+        replication = new ReplicationCommands(database, stream, imports);
+        exports = new RdbSyncCommand(database, scripts, stream);
+        shardCheck = new ShardCheckCommands(database);
         redelivery = new PopRedelivery(database);
         memory = new GrantedMemory(database, eviction, heap);
         sharding = new CloneSharding(database, scripts, memory);
@@ -164,6 +176,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
 
     private void handle(Applier applier, Command command) {
         heapSize.beforeCommand(applier.caller(), command);
+        shardCheck.beforeCommand(commands, applier.caller(), command);
         try {
             scripts.route(applier, command);
         } catch (CommandException e) {
@@ -175,6 +188,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
                 && !ScriptCommands.attachUser(applier, command)
                 && !imports.route(applier, command)
                 && !exports.route(applier, command)
+                && !replication.route(applier, command)
                 && !memory.route(applier, command)) {
             versionGate.dispatch(commands, applier, command);
         }
@@ -207,16 +221,21 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         RedisImportProgress progress = imports.capture();
         PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
         RecentScanCursors cursors = scanCursors.capture();
+        Snapshot followed = replication.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 KeyspaceSnapshotFormat.write(image, out);
                 // Empty sections at the end are omitted, so that earlier releases can read the snapshot.
-                boolean hasPopsOrCursors = !unconfirmed.isEmpty() || !cursors.isEmpty();
+                boolean hasCursors = !cursors.isEmpty() || followed != null;
+                boolean hasPopsOrCursors = !unconfirmed.isEmpty() || hasCursors;
                 known.write(out, progress.isActive() || hasPopsOrCursors);
                 progress.write(out, hasPopsOrCursors);
-                unconfirmed.write(out, !cursors.isEmpty());
-                cursors.write(out);
+                unconfirmed.write(out, hasCursors);
+                cursors.write(out, followed != null);
+                if (followed != null) {
+                    followed.writeTo(out);
+                }
                 savedChanges = changes;
             }
 
@@ -234,6 +253,12 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         imports.restore(in);
         redelivery.restore(in);
         scanCursors.restore(in);
+        replication.restore(in);
+    }
+
+    @Override
+    public Optional<Command> afterBackup() {
+        return replication.afterBackup();
     }
 
     /** Returns the database, for inspection by tests. */
@@ -262,7 +287,8 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         if (eviction.isDue()) {
             return 0;
         }
-        return imports.isActive() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
+        long expiry = imports.isActive() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
+        return Math.min(expiry, stream.nextTick());
     }
 
     @Override
@@ -295,11 +321,13 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
     /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */
     @Override
     public void tick(WriteContext context) throws IOException {
-        if (!imports.isActive()) {
-            database.tick(context);
-            redelivery.tick(context);
-        }
-        eviction.evict(context);
+        stream.tick(context, () -> {
+            if (!imports.isActive()) {
+                database.tick(context);
+                redelivery.tick(context);
+            }
+            eviction.evict(context);
+        });
     }
 
     @Override
@@ -313,12 +341,15 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
 
     @Override
     public Map<String, Map<String, String>> info() {
-        return InfoSections.of(database, eviction, scripts, redelivery, savedChanges);
+        Map<String, Map<String, String>> sections =
+                InfoSections.of(database, eviction, scripts, redelivery, savedChanges);
+        sections.put("Follow", replication.info());
+        return sections;
     }
 
     @Override
     public List<Metric> measurements() {
-        return KeyspaceMetrics.of(database);
+        return KeyspaceMetrics.of(database, imports.lagMillis());
     }
 
     @Override
@@ -333,9 +364,12 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
     }
 
     private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {
-        CommandTable.Builder table = CommandTable.builder()
-                .around(handler -> imports.around(eviction.around(
-                        growth.around(database.notifications().around(handler, KeyspaceEventNames::new)))));
+        CommandEffects effects = new CommandEffects(database, scripts);
+        CommandTable.Builder table = CommandTable.builder().around(handler -> {
+            WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
+            return stream.around(
+                    database.crossSlotCheck().around(imports.around(eviction.around(growth.around(notifying)))));
+        });
         new DatabaseCommands(database, readyKeys).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);
@@ -385,6 +419,8 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         new DumpRestoreCommands(database, readyKeys).declare(table);
         imports.declare(table);
         RdbSyncCommand.declare(table);
+        replication.declare(table);
+        shardCheck.declare(table);
         sharding.declare(table);
         return table.build();
     }

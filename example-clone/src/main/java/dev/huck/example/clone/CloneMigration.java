@@ -2,7 +2,7 @@ package dev.huck.example.clone;
 
 import dev.huck.example.clone.migrate.MigrationCli;
 
-/** The main class of {@code bin/clone import}, {@code follow} and {@code export}. */
+/** The main class of {@code bin/clone import}, {@code follow}, {@code promote} and {@code export}. */
 public final class CloneMigration {
     private CloneMigration() {}
 

@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import dev.huck.example.clone.command.dump.RedisImportCommands;
+import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.memory.GrantedMemory;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.stream.XreadPositions;
@@ -91,7 +92,8 @@ final class CloneSharding implements Sharding, IncrementalSharding, MemorySharin
             case "script" -> isOneOf(command, "load", "flush");
             case "function" -> isOneOf(command, "load", "delete", "flush", "restore");
             case "import" -> RedisImportCommands.isForSharedState(command);
-            default -> TransactionCommands.isTransactionOf(builtIns, command); // Its messages need the subscribers.
+            // A transaction's messages need the subscribers.
+            default -> ReplicationCommands.includes(command) || TransactionCommands.isTransactionOf(builtIns, command);
         };
     }
 
@@ -104,6 +106,8 @@ final class CloneSharding implements Sharding, IncrementalSharding, MemorySharin
     public boolean changesSharedState(Command command) {
         if (command.name().equals("import")) {
             return RedisImportCommands.mayChangeData(command);
+        } else if (ReplicationCommands.includes(command)) {
+            return false;
         }
         if (command.count() < 2 || !command.is(0, "load")) {
             return !TransactionCommands.isTransactionOf(builtIns, command);

@@ -6,12 +6,13 @@ import dev.huck.raft.api.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Builds the metrics that the clone's state machine contributes to {@code /metrics}. */
 final class KeyspaceMetrics {
     private KeyspaceMetrics() {}
 
-    static List<Metric> of(Database database) {
+    static List<Metric> of(Database database, OptionalLong standbyLagMillis) {
         List<Metric.Sample> keys = new ArrayList<>();
         for (int number = 0; number < Database.COUNT; number++) {
             DatabaseContents contents = database.contents(number);
@@ -20,9 +21,14 @@ final class KeyspaceMetrics {
                 keys.add(new Metric.Sample(Map.of("db", Integer.toString(number)), (double) size, List.of()));
             }
         }
-        return List.of(
+        List<Metric> metrics = new ArrayList<>(List.of(
                 new Metric("huck_keys", Metric.Type.GAUGE, "Keys, by database.", keys),
                 Metric.gauge("huck_data_bytes", "The size of the data, as maxmemory counts it.", (double)
-                        database.estimatedBytes()));
+                        database.estimatedBytes())));
+        standbyLagMillis.ifPresent(lag -> metrics.add(Metric.gauge(
+                "huck_standby_lag_seconds",
+                "The age of the moment up to which this cluster has all writes of the followed cluster.",
+                lag / 1e3)));
+        return metrics;
     }
 }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterImport {
     private static final long POLL_INTERVAL_MILLIS = 500;
 
+    /** Every command advances the position of all groups. The groups that it does not concern record that at most this often. */
+    private static final long POSITION_INTERVAL_MILLIS = 100;
+
     /** The work of a thread. */
     interface Task {
         void run() throws Exception;
@@ -171,6 +174,7 @@ final class ClusterImport {
             if (reached != null) {
                 applied.put(group, reached);
                 onApplied.run();
+                queue.awaitCommands(sessions.size() == 1 ? 0 : POSITION_INTERVAL_MILLIS);
             }
         }
         return true;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.rdb.RdbFile;
@@ -35,6 +36,11 @@ final class CommandSplitter {
     private final @Nullable IntConsumer usedSlots;
     private final String advice;
 
+    /** The slots that a flush of the source empties. */
+    private int firstSlot;
+
+    private int lastSlot = HashSlot.COUNT - 1;
+
     /**
      * Creates a splitter for one source.
      *
@@ -50,11 +56,32 @@ final class CommandSplitter {
         this.usedSlots = usedSlots;
     }
 
+    /** Limits flushes to the slots of one shard of the source, and returns this splitter. */
+    CommandSplitter ofShard(int shard, int shardsOfSource) {
+        firstSlot = HashSlot.firstOf(shard, shardsOfSource);
+        lastSlot = HashSlot.firstOf(shard + 1, shardsOfSource) - 1;
+        return this;
+    }
+
+    /** Returns the command that applies a flush to a group with the given slots. */
+    private Command flushOf(Command flush, int first, int last) {
+        return firstSlot <= first && last <= lastSlot
+                ? flush
+                : Command.of(RedisImportCommands.FLUSH_SLOTS, firstSlot, lastSlot);
+    }
+
     /** Returns the commands for each group that is concerned, in their order. */
     SortedMap<Integer, List<DatabaseCommand>> split(List<DatabaseCommand> all) {
         SortedMap<Integer, List<DatabaseCommand>> parts = new TreeMap<>();
         if (shards == 0 && usedSlots == null) {
-            parts.put(0, all);
+            parts.put(
+                    0,
+                    all.stream()
+                            .map(each -> FLUSHES.contains(each.command().name())
+                                    ? new DatabaseCommand(
+                                            each.database(), flushOf(each.command(), 0, HashSlot.COUNT - 1))
+                                    : each)
+                            .toList());
             return parts;
         }
         for (DatabaseCommand each : all) {
@@ -97,8 +124,12 @@ final class CommandSplitter {
         Map<Integer, Command> parts = new TreeMap<>();
         if (FLUSHES.contains(command.name())) {
             boolean coversKeys = database == 0 || command.name().equals("flushall");
-            for (int shard = 0; coversKeys && shard < shards; shard++) {
-                parts.put(shard + 1, command);
+            for (int shard = HashSlot.shardOf(firstSlot, shards);
+                    coversKeys && shard <= HashSlot.shardOf(lastSlot, shards);
+                    shard++) {
+                parts.put(
+                        shard + 1,
+                        flushOf(command, HashSlot.firstOf(shard, shards), HashSlot.firstOf(shard + 1, shards) - 1));
             }
             return parts;
         } else if (database != 0) {

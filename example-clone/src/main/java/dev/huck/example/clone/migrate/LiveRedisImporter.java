@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * {@code bin/clone follow}: copies a running Redis or Redis Cluster into a cluster, and keeps the copy up to date until the
+ * {@code bin/clone follow}: copies a {@link MigrationSource} into a cluster, and keeps the copy up to date until the
  * {@link MigrationSwitchover}.
  */
 final class LiveRedisImporter {
@@ -22,7 +22,7 @@ final class LiveRedisImporter {
     /** The commands that a master replicates only during an atomic slot migration. */
     private static final Set<String> SLOT_COMMANDS = Set.of("cluster", "trimslots");
 
-    private final SourceMasters source;
+    private final MigrationSource source;
     private final ExistingDataPolicy existingData;
     private final List<MigrationTargetClient> groups;
     private final Supplier<CommandTable> commands;
@@ -33,7 +33,7 @@ final class LiveRedisImporter {
     private volatile boolean hasAllDumps;
 
     LiveRedisImporter(
-            SourceMasters source,
+            MigrationSource source,
             ExistingDataPolicy existingData,
             List<MigrationTargetClient> groups,
             Supplier<CommandTable> commands,
@@ -44,10 +44,11 @@ final class LiveRedisImporter {
         this.commands = commands;
         this.printer = printer;
         run = new ClusterImport(
-                groups, existingData, source.layout(), source.servers().size());
+                groups, existingData, source.layout(), source.streams().size());
     }
 
     void run() throws InterruptedException {
+        source.compareWith(groups.get(0), printer);
         List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
         if (existingData == ExistingDataPolicy.REFUSE && statuses.stream().anyMatch(RedisImportStatus::isImporting)) {
             resume(statuses);
@@ -56,13 +57,13 @@ final class LiveRedisImporter {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT, "the cluster has data: add --replace to delete it");
         } else if (groups.size() > 1) {
-            source.servers().forEach(LiveRedisImporter::requireOneDatabase);
+            requireOneDatabase();
         }
-        Optional<String> versionProblem = MigrationSwitchover.versionProblem(source);
+        Optional<String> versionProblem = source.fence().problem();
         versionProblem.ifPresent(printer::warn);
         String switchOption = versionProblem.isEmpty() ? "--switch" : "--finish after you have stopped all writes";
         List<ClusterImport.Task> tasks = new ArrayList<>();
-        for (int master = 0; master < source.servers().size(); master++) {
+        for (int master = 0; master < source.streams().size(); master++) {
             readers.add(reader(master));
             tasks.add(readers.get(master)::read);
         }
@@ -79,18 +80,17 @@ final class LiveRedisImporter {
         printer.print("the cluster accepts writes now, and no longer follows " + source);
     }
 
-    private static void requireOneDatabase(SourceRedis server) {
-        List<String> others = server.otherDatabases();
+    private void requireOneDatabase() throws InterruptedException {
+        List<String> others = source.otherDatabases();
         if (!others.isEmpty()) {
             throw new MigrationException(
-                    server + " has keys in " + String.join(", ", others) + ", but a cluster with shards has"
+                    source + " has keys in " + String.join(", ", others) + ", but a cluster with shards has"
                             + " only database 0: move or delete those keys, or use a cluster without shards");
         }
     }
 
     private void resume(List<RedisImportStatus> statuses) throws InterruptedException {
-        List<SourceRedis.ReplicationInfo> infos =
-                source.servers().stream().map(SourceRedis::info).toList();
+        List<MigrationSource.StreamEnd> ends = source.ends();
         for (RedisImportStatus status : statuses) {
             MigrationPosition found = status.position();
             if (!status.isImporting()) {
@@ -105,12 +105,12 @@ final class LiveRedisImporter {
                                 + " start again");
             }
             source.requireLayoutOf(found);
-            for (int master = 0; master < infos.size(); master++) {
-                if (!infos.get(master).sharesHistoryWith(found.sources().get(master))) {
+            for (int master = 0; master < ends.size(); master++) {
+                if (!ends.get(master).sharesHistoryWith(found.sources().get(master))) {
                     throw new MigrationException(
                             MigrationException.DATA_CONFLICT,
                             "the cluster has a copy of another Redis than "
-                                    + source.servers().get(master) + ", or has writes"
+                                    + source.streams().get(master) + ", or has writes"
                                     + " that this Redis lost in a restart or failover: add --replace to delete the copy, or"
                                     + " keep the copy with the command IMPORT END");
                 }
@@ -122,13 +122,9 @@ final class LiveRedisImporter {
 
     /** Creates a reader that starts at the position of the group that is furthest behind. */
     private RedisReplicationReader reader(int master) {
-        SourceRedis server = source.servers().get(master);
-        boolean isOneOfSeveral = source.servers().size() > 1;
-        CommandSplitter splitter = new CommandSplitter(
-                commands,
-                groups.size() - 1,
-                isOneOfSeveral ? slot -> source.requireSlot(master, slot) : null,
-                ". The copy can't go on; --replace copies everything again");
+        MigrationSource.SourceStream server = source.streams().get(master);
+        CommandSplitter splitter = source.splitter(
+                master, commands, groups.size() - 1, ". The copy can't go on; --replace copies everything again");
         RedisReplicationReader.CommandOutput output = (received, after) -> {
             List<DatabaseCommand> kept = new ArrayList<>();
             for (DatabaseCommand each : received) {
@@ -142,7 +138,7 @@ final class LiveRedisImporter {
             }
             run.add(master, splitter.split(kept), after);
         };
-        return new RedisReplicationReader(server.server(), run.applied(master), existingData, output, printer);
+        return new RedisReplicationReader(server, run.applied(master), existingData, output, printer);
     }
 
     private synchronized void acknowledge() {
@@ -177,9 +173,10 @@ final class LiveRedisImporter {
         boolean wasUpToDate = false;
         while (true) {
             source.watch();
-            long[] goals = source.servers().stream()
-                    .mapToLong(LiveRedisImporter::offsetOf)
-                    .toArray();
+            long[] goals = new long[readers.size()];
+            for (int master = 0; master < goals.length; master++) {
+                goals[master] = offsetOf(source.streams().get(master));
+            }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             boolean isKnown = hasAllDumps;
             long behind = 0;
@@ -205,9 +202,9 @@ final class LiveRedisImporter {
      * Returns the replication offset of a server, or -1 if the server does not answer. The {@link RedisReplicationReader} reports
      * that failure.
      */
-    private static long offsetOf(SourceRedis server) {
+    private static long offsetOf(MigrationSource.SourceStream server) throws InterruptedException {
         try {
-            return server.info().offset();
+            return server.end().offset();
         } catch (MigrationException e) {
             return -1;
         }

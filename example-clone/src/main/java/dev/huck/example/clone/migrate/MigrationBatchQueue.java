@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +91,14 @@ final class MigrationBatchQueue {
         if (after != null) {
             positions.put(source, after);
         }
+        boolean isNews = !isOpen || !commands.isEmpty();
         isOpen = true;
         if (open.size() >= BATCH_BYTES) {
             seal();
         }
-        notifyAll();
+        if (isNews) {
+            notifyAll();
+        }
     }
 
     private void write(Command command) {
@@ -119,6 +123,14 @@ final class MigrationBatchQueue {
         }
         isComplete = true;
         notifyAll();
+    }
+
+    /** Waits up to the given time for a batch that has commands, and not only a position. */
+    synchronized void awaitCommands(long millis) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (queuedBytes == 0 && !isComplete && end - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        }
     }
 
     /**

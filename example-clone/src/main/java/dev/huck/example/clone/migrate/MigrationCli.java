@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of {@code bin/clone import}, {@code follow} and {@code export}. */
+/** The command line of {@code bin/clone import}, {@code follow}, {@code promote} and {@code export}. */
 public final class MigrationCli {
     private static final int HUCK_PORT = 7481;
     private static final int REDIS_PORT = 6379;
@@ -24,7 +24,7 @@ public final class MigrationCli {
     private MigrationCli() {}
 
     /**
-     * Runs {@code import}, {@code follow} or {@code export}, and exits the process.
+     * Runs {@code import}, {@code follow}, {@code promote} or {@code export}, and exits the process.
      *
      * @param arguments the program's name, followed by the options that {@code --help} lists
      * @param commands creates the table of the clone's commands
@@ -70,8 +70,14 @@ public final class MigrationCli {
             throws InterruptedException {
         boolean follows = program.equals("follow");
         boolean exports = program.equals("export");
-        CommandLine line =
-                new CommandLine(follows ? follow() : exports ? export() : importing()).setExpandAtFiles(false);
+        CommandLine line = new CommandLine(
+                        switch (program) {
+                            case "follow" -> follow();
+                            case "export" -> export();
+                            case "promote" -> promote();
+                            default -> importing();
+                        })
+                .setExpandAtFiles(false);
         ParseResult given = line.parseArgs(arguments);
         if (given.isUsageHelpRequested()) {
             line.setUsageHelpWidth(110).usage(System.out);
@@ -93,14 +99,21 @@ public final class MigrationCli {
         if (exports) {
             DumpExporter.export(cluster.withShards(), Path.of(names[0]), printer);
             return;
+        } else if (program.equals("promote")) {
+            StandbyPromotion.promote(cluster.withShards(), printer);
+            return;
         } else if (!follows) {
             List<RedisDataFiles> files =
                     Arrays.stream(names).map(Path::of).map(RedisDataFiles::at).toList();
             new RedisFileImporter(files, existingData, cluster.withShards(), commands, printer).run();
             return;
         }
-        SourceMasters source = SourceMasters.find(new SourceRedis(
-                ServerEndpoint.parse(names[0], REDIS_PORT, secret("FROM"), certificates(given, "--from"))));
+        MigrationSource source = source(
+                Arrays.stream(names)
+                        .map(url ->
+                                ServerEndpoint.parse(url, REDIS_PORT, secret("FROM"), certificates(given, "--from")))
+                        .toList(),
+                printer);
         if (modes.contains("--switch")) {
             new MigrationSwitchover(source, cluster.withShards(), printer).run();
         } else if (modes.contains("--finish")) {
@@ -108,6 +121,14 @@ public final class MigrationCli {
         } else {
             new LiveRedisImporter(source, existingData, cluster.withShards(), commands, printer).run();
         }
+    }
+
+    private static MigrationSource source(List<ServerEndpoint> servers, MigrationProgressPrinter printer)
+            throws InterruptedException {
+        SourceRedis first = new SourceRedis(servers.get(0));
+        return servers.size() > 1 || first.isHuck()
+                ? new HuckSource(new MigrationTargetClient(servers, printer::print))
+                : SourceMasters.find(first);
     }
 
     private static List<ServerEndpoint> nodes(ParseResult given, String side) {
@@ -149,8 +170,8 @@ public final class MigrationCli {
                 "follow",
                 "URL",
                 "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD."
-                        + " For a Redis Cluster, any of its nodes",
-                "Copies a running Redis or Valkey into a running cluster, and keeps the copy up to date. Until the switch,"
+                        + " For a Redis Cluster, any of its nodes. For a Huck cluster, one or more of its nodes",
+                "Copies a running Redis, Valkey or Huck into a running cluster, and keeps the copy up to date. Until the switch,"
                         + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped.");
         target(spec);
         tls(spec, "--from", "the source");
@@ -160,6 +181,14 @@ public final class MigrationCli {
                 "while another follow runs: make the source refuse writes, copy its last write, and let the cluster"
                         + " accept writes");
         flag(spec, "--finish", "like --switch, but for a source whose writes you have stopped yourself");
+        return spec;
+    }
+
+    private static CommandSpec promote() {
+        CommandSpec spec = common(
+                "promote",
+                "Lets a standby whose source is gone accept writes, and says up to when it has the source's writes.");
+        cluster(spec, "--to", "HUCK_TO_PASSWORD");
         return spec;
     }
 
@@ -175,20 +204,24 @@ public final class MigrationCli {
     }
 
     private static CommandSpec common(String name, String label, String what, String description) {
+        return common(name, description)
+                .addPositional(PositionalParamSpec.builder()
+                        .index(name.equals("export") ? "0" : "0..*")
+                        .arity(name.equals("export") ? "1" : "1..*")
+                        .required(true)
+                        .type(String[].class)
+                        .paramLabel(label)
+                        .description(what)
+                        .build());
+    }
+
+    private static CommandSpec common(String name, String description) {
         CommandSpec spec = CommandSpec.create().name("clone " + name);
         spec.usageMessage()
                 .description(description, "")
                 .abbreviateSynopsis(true)
                 .sortOptions(false)
                 .footer("", "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster already has data.");
-        spec.addPositional(PositionalParamSpec.builder()
-                .index(name.equals("import") ? "0..*" : "0")
-                .arity(name.equals("import") ? "1..*" : "1")
-                .required(true)
-                .type(String[].class)
-                .paramLabel(label)
-                .description(what)
-                .build());
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
                 .description("show this help")

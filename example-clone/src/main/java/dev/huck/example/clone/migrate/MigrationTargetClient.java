@@ -17,10 +17,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for one group of the cluster whose data is imported or exported. It connects to one node, and fails over to another node
+ * A client for one group of the cluster whose data is imported, exported or followed. It connects to one node, and fails over to another node
  * after an error.
  */
 final class MigrationTargetClient {
@@ -48,6 +50,10 @@ final class MigrationTargetClient {
     /** The known nodes. The first node is the current one. */
     private final Deque<ServerEndpoint> nodes;
 
+    /** The addresses that the user has given, followed by those of the members. */
+    private volatile List<ServerEndpoint> knownNodes;
+
+    private final List<ServerEndpoint> givenNodes;
     private final String group;
     private final Consumer<String> report;
     private @Nullable RespConnection connection;
@@ -65,6 +71,8 @@ final class MigrationTargetClient {
 
     private MigrationTargetClient(Collection<ServerEndpoint> nodes, String group, Consumer<String> report) {
         this.nodes = new ArrayDeque<>(nodes);
+        givenNodes = List.copyOf(nodes);
+        knownNodes = givenNodes;
         this.group = group;
         this.report = report;
     }
@@ -92,6 +100,16 @@ final class MigrationTargetClient {
         return group;
     }
 
+    /** Thread-safe. */
+    List<ServerEndpoint> knownNodes() {
+        return knownNodes;
+    }
+
+    /** Returns the addresses that the user has given. */
+    String addresses() {
+        return givenNodes.stream().map(ServerEndpoint::toString).collect(Collectors.joining(","));
+    }
+
     /** Writes the group's dump to a file. The connection is closed afterwards, because it accepts no further commands. */
     void download(Path file) throws IOException {
         RespConnection used = connection();
@@ -114,8 +132,9 @@ final class MigrationTargetClient {
             } catch (IOException e) {
                 String why = nodes.getFirst() + ": " + MigrationException.reason(e);
                 if (!wasReached && failures >= nodes.size()) {
-                    throw new MigrationException("no node can be reached (" + why
-                            + "); start a node, or give its address with --to (export: --from)");
+                    throw new MigrationException(
+                            "no node can be reached (" + why
+                                    + "); start a node, or give its address with --to (export: --from; the source of follow: as its argument)");
                 } else if (System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
                     throw new MigrationException("the cluster has accepted no request for " + RETRY_TIMEOUT.toMinutes()
                             + " minutes (" + why + ")");
@@ -151,10 +170,11 @@ final class MigrationTargetClient {
         if (connection == null) {
             connection = open();
             call("PING"); // PING fails with a clear error if a password is missing.
-            if (!wasReached) {
-                addMembers(connection.call("RAFTPEERS"));
-                wasReached = true;
-            }
+            addMembers(connection.call("RAFTPEERS"));
+            knownNodes = Stream.concat(knownNodes.stream(), nodes.stream())
+                    .distinct()
+                    .toList();
+            wasReached = true;
             if (!group.equals(Groups.DEFAULT)) {
                 call("RAFT", "GROUP", "USE", group);
             }
@@ -225,7 +245,7 @@ final class MigrationTargetClient {
                     code.equals("INUSE") ? MigrationException.DATA_CONFLICT : MigrationException.FAILED,
                     nodes.getFirst() + " answers: " + error.message()
                             + (code.equals("NOAUTH")
-                                    ? " Give the password in the node's URL, or in HUCK_TO_PASSWORD (export: HUCK_FROM_PASSWORD)."
+                                    ? " Give the password in the node's URL, or in HUCK_TO_PASSWORD (export, and the source of follow: HUCK_FROM_PASSWORD)."
                                     : ""));
         }
         return reply;

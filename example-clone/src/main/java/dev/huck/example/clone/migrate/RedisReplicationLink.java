@@ -6,6 +6,7 @@ import com.moilioncircle.redis.replicator.RedisSocketReplicator;
 import com.moilioncircle.redis.replicator.cmd.OffsetHandler;
 import com.moilioncircle.redis.replicator.cmd.ReplyParser;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,9 @@ final class RedisReplicationLink extends RedisSocketReplicator {
 
     private static final String VALKEY_VERSION = "9.2.0";
 
+    /** A Huck node sends something every second, also while it prepares a dump. */
+    private static final int HUCK_TIMEOUT_MILLIS = 15_000;
+
     private static final Object[] PING = {ascii("PING")};
 
     /** Receives the replication stream, on the thread that called {@link #open}. */
@@ -41,6 +45,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         void command(Command command, String replicationId, long offset) throws IOException;
     }
 
+    private final @Nullable String group;
     private final ReplicationListener receiver;
     private final LongSupplier applied;
     private volatile boolean isStreaming;
@@ -48,15 +53,21 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     /**
      * Creates a link that connects when it is opened.
      *
+     * @param group the group of a Huck cluster; null for Redis
      * @param from the position from which to resume; null to start with a full dump
      * @param applied supplies the replication offset up to which the cluster has applied everything
      */
     RedisReplicationLink(
             ServerEndpoint source,
+            @Nullable String group,
             @Nullable RedisReplicationPosition from,
             ReplicationListener receiver,
             LongSupplier applied) {
         super(source.host(), source.port(), configuration(source, from));
+        if (group != null) {
+            configuration.setReadTimeout(HUCK_TIMEOUT_MILLIS);
+        }
+        this.group = group;
         this.receiver = receiver;
         this.applied = applied;
     }
@@ -111,6 +122,17 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         super.establishConnection();
         send(ascii("REPLCONF"), ascii("version"), ascii(VALKEY_VERSION));
         reply();
+        if (group != null && !group.equals(Groups.DEFAULT)) {
+            send(ascii("RAFT"), ascii("GROUP"), ascii("USE"), ascii(group));
+            String answer = new String(this.<byte[]>reply(), StandardCharsets.UTF_8);
+            if (!answer.equals("OK")) {
+                throw new IOException(answer);
+            }
+        }
+    }
+
+    boolean hasStreamed() {
+        return isStreaming;
     }
 
     @Override

@@ -12,11 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a Redis server as its replica and passes the received commands on. After a disconnect it opens a
+ * Reads a source's stream as its replica and passes the received commands on. After a disconnect it opens a
  * new {@link RedisReplicationLink}.
  */
 final class RedisReplicationReader implements RedisReplicationLink.ReplicationListener {
     private static final long PAUSE_MILLIS = 500;
+
+    /** Another node of a Huck cluster may serve the stream at once. */
+    private static final long NEXT_NODE_PAUSE_MILLIS = 50;
 
     /** Receives the commands. */
     interface CommandOutput {
@@ -24,7 +27,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         void add(List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after) throws IOException;
     }
 
-    private final ServerEndpoint source;
+    private final MigrationSource.SourceStream source;
     private final CommandOutput batches;
     private final MigrationProgressPrinter printer;
     private final RdbToCommands dump;
@@ -33,6 +36,9 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     private @Nullable RedisReplicationPosition position;
 
     private int database;
+    private long sourceMillis;
+    private boolean hasDumpBegun;
+    private int failures;
     /** The commands received since {@code MULTI}; null outside of a transaction. */
     private @Nullable List<DatabaseCommand> transaction;
 
@@ -46,7 +52,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
      * @param from the position that the cluster has reached; null if the cluster has no copy yet
      */
     RedisReplicationReader(
-            ServerEndpoint source,
+            MigrationSource.SourceStream source,
             @Nullable RedisReplicationPosition from,
             ExistingDataPolicy existingData,
             CommandOutput batches,
@@ -56,6 +62,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         this.printer = printer;
         position = from;
         applied = from == null ? 0 : from.offset();
+        sourceMillis = from == null ? 0 : from.sourceMillis();
         // Expired keys are copied too, because the source may have extended their TTL since the dump.
         dump = new RdbToCommands(existingData, 0, command -> batches.add(List.of(command), null), printer::warn);
     }
@@ -65,7 +72,8 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         while (true) {
             transaction = null;
             database = position == null ? 0 : position.database();
-            RedisReplicationLink next = new RedisReplicationLink(source, position, this, () -> applied);
+            RedisReplicationLink next =
+                    new RedisReplicationLink(source.server(failures), source.group(), position, this, () -> applied);
             link = next;
             try {
                 next.open();
@@ -78,19 +86,23 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
                 throw new MigrationException(
                         source + " does not let this user be a replica; it needs +ping +replconf +psync");
             }
-            Thread.sleep(PAUSE_MILLIS);
+            failures += next.hasStreamed() ? 0 : 1;
+            Thread.sleep(source.group() == null ? PAUSE_MILLIS : NEXT_NODE_PAUSE_MILLIS);
         }
     }
 
     private void onConnectionLost(String reason) {
-        if (position == null) {
+        if (position == null && source.group() != null && hasDumpBegun) {
+            throw new MigrationException(
+                    "the dump of " + source + " has not arrived: " + reason + ". Run follow again with --replace");
+        } else if (position == null && source.group() == null) {
             throw new MigrationException(
                     "the dump of " + source + " has not arrived: " + reason + ". See the source's log: if writes"
                             + " have piled up meanwhile, raise its client-output-buffer-limit for replicas");
-        } else if (!isDisconnected) {
+        } else if (!isDisconnected && !reason.contains("NOREPLICA")) {
             printer.print("lost the connection to " + source + " (" + reason + "); trying again");
         }
-        isDisconnected = true;
+        isDisconnected |= !reason.contains("NOREPLICA");
     }
 
     /** Returns the number of keys read from the dump so far. Thread-safe. */
@@ -125,14 +137,19 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         if (position != null) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
-                    source + " no longer has the writes that the cluster lacks: it has restarted, or its"
-                            + " repl-backlog-size is too small. The cluster keeps its data; --replace copies everything again");
+                    source + " no longer has the writes that the cluster lacks: "
+                            + (source.group() == null
+                                    ? "it has restarted, or its repl-backlog-size is too small"
+                                    : "its REPLICATION BACKLOG is too small, nobody has followed it for an hour, or it was restored")
+                            + ". The cluster keeps its data; --replace copies everything again");
         }
+        isDisconnected = false;
         printer.print("waiting for the dump of " + source);
     }
 
     @Override
     public void dump(InputStream in, String replicationId, long offset) throws IOException {
+        hasDumpBegun = true;
         dump.read(in);
         database = dump.selected();
         add(List.of(), replicationId, offset);
@@ -145,7 +162,8 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
             case "multi" -> transaction = commands;
             case "exec" -> transaction = null;
             case "select" -> database = RdbFile.database(command.integer(0));
-            case "ping", "replconf" -> {}
+            case "ping" -> sourceMillis = command.count() == 1 ? command.integer(0) : 0;
+            case "replconf" -> {}
             default ->
                 RedisReplicationCommandTranslator.of(command)
                         .forEach(same -> commands.add(new DatabaseCommand(database, same)));
@@ -156,7 +174,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     }
 
     private void add(List<DatabaseCommand> commands, String replicationId, long offset) throws IOException {
-        position = new RedisReplicationPosition(replicationId, offset, database);
+        position = new RedisReplicationPosition(replicationId, offset, database, sourceMillis);
         batches.add(commands, position);
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.migrate.RedisClusterView.Master;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.internal.HostPort;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param servers the servers, in the order of their slots
  * @param view the Redis Cluster as it was found; null for a single Redis
  */
-record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view) {
+record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view) implements MigrationSource {
     static SourceMasters find(SourceRedis given) {
         if (!given.isClusterNode()) {
             return new SourceMasters(List.of(given), null);
@@ -40,26 +42,40 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
                 needsName ? new HostPort(master.hostname(), master.address().port()) : master.address()));
     }
 
-    /** Returns a digest of the assignment of slots to several masters; empty for one server. */
-    String layout() {
+    @Override
+    public List<SourceRedis> streams() {
+        return servers;
+    }
+
+    @Override
+    public String layout() {
         return view == null || servers.size() == 1
                 ? ""
                 : UUID.nameUUIDFromBytes(view.slots().toString().getBytes(StandardCharsets.US_ASCII))
                         .toString();
     }
 
-    /** Refuses a position that belongs to another assignment of slots. */
-    void requireLayoutOf(MigrationPosition position) {
-        if (!position.layout().equals(layout()) || position.sources().size() != servers.size()) {
-            throw new MigrationException(
-                    MigrationException.DATA_CONFLICT,
-                    "the cluster has a copy of another Redis, or the source has moved slots since the copy began: run follow"
-                            + " with --replace to copy everything again");
-        }
+    @Override
+    public List<String> otherDatabases() {
+        return servers.stream()
+                .flatMap(server -> server.otherDatabases().stream())
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public CommandSplitter splitter(int master, Supplier<CommandTable> commands, int shards, String advice) {
+        return new CommandSplitter(
+                commands, shards, servers.size() > 1 ? slot -> requireSlot(master, slot) : null, advice);
+    }
+
+    @Override
+    public SourceFence fence() {
+        return new RedisFence(servers);
     }
 
     /** Refuses a key that a master has written in a slot of another master, as it does when it receives a slot. */
-    void requireSlot(int master, int slot) {
+    private void requireSlot(int master, int slot) {
         if (view != null && !view.masters().get(master).slots().get(slot)) {
             throw movesSlots(servers.get(master) + " has a key of slot " + slot + ", which belonged to another master");
         }
@@ -72,7 +88,8 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
     }
 
     /** Checks with every master that all slots are assigned, and still to the same masters. */
-    void requireUnchanged() {
+    @Override
+    public void requireUnchanged() {
         for (SourceRedis server : view == null ? List.<SourceRedis>of() : servers) {
             RedisClusterView current = server.clusterView();
             if (current.assignedSlots() < HashSlot.COUNT) {
@@ -89,7 +106,8 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
     }
 
     /** Like {@link #requireUnchanged}, but tolerates what may pass: a master that does not answer, and unassigned slots. */
-    void watch() {
+    @Override
+    public void watch() {
         for (SourceRedis server : view == null ? List.<SourceRedis>of() : servers) {
             RedisClusterView current;
             try {
@@ -116,8 +134,8 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
         }
     }
 
-    /** Checks that all masters have the functions of the first master, from which they are copied. */
-    void requireSameFunctions() {
+    @Override
+    public void requireSameFunctions() {
         Set<String> copied = servers.size() == 1 ? Set.of() : servers.get(0).libraries();
         for (SourceRedis server : servers.subList(1, servers.size())) {
             if (!server.libraries().equals(copied)) {

@@ -10,16 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An ordinary client connection to the Redis server that is being followed, to inspect and configure that server. */
-final class SourceRedis {
+final class SourceRedis implements MigrationSource.SourceStream {
     private final ServerEndpoint server;
     private @Nullable RespConnection connection;
 
     /** The fields of the reply to {@code INFO replication}. */
-    record ReplicationInfo(Map<String, String> fields) {
-        /**
-         * Returns the replication offset: the number of command bytes that the server has produced for its replicas.
-         */
-        long offset() {
+    record ReplicationInfo(Map<String, String> fields) implements MigrationSource.StreamEnd {
+        @Override
+        public long offset() {
             return Long.parseLong(fields.getOrDefault("master_repl_offset", "0"));
         }
 
@@ -27,7 +25,8 @@ final class SourceRedis {
          * Whether the position belongs to this server's replication stream, or to its predecessor before a lossless
          * failover or restart. Always true for Redis before 4.0, which reports no replication ID.
          */
-        boolean sharesHistoryWith(RedisReplicationPosition position) {
+        @Override
+        public boolean sharesHistoryWith(RedisReplicationPosition position) {
             return position.replicationId().equals(fields.getOrDefault("master_replid", position.replicationId()))
                     || (position.replicationId().equals(fields.get("master_replid2"))
                             && position.offset() < Long.parseLong(fields.getOrDefault("second_repl_offset", "-1")));
@@ -51,13 +50,29 @@ final class SourceRedis {
         return server;
     }
 
-    ReplicationInfo info() {
+    @Override
+    public ServerEndpoint server(int failures) {
+        return server;
+    }
+
+    @Override
+    public @Nullable String group() {
+        return null;
+    }
+
+    @Override
+    public ReplicationInfo end() {
         return new ReplicationInfo(info("replication"));
     }
 
     private Map<String, String> info(String section) {
+        return fields(call("INFO", section));
+    }
+
+    /** Parses a reply to {@code INFO}. */
+    static Map<String, String> fields(Result info) {
         Map<String, String> fields = new HashMap<>();
-        for (String line : call("INFO", section).asString().lines().toList()) {
+        for (String line : info.asString().lines().toList()) {
             int colon = line.indexOf(':');
             if (colon > 0) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1));
@@ -68,10 +83,18 @@ final class SourceRedis {
 
     /** Returns the databases other than 0 that have keys, such as {@code db1}. */
     List<String> otherDatabases() {
-        return info("keyspace").keySet().stream()
+        return otherDatabases(call("INFO", "keyspace"));
+    }
+
+    static List<String> otherDatabases(Result keyspace) {
+        return fields(keyspace).keySet().stream()
                 .filter(name -> name.matches("db[1-9]\\d*"))
                 .sorted()
                 .toList();
+    }
+
+    boolean isHuck() {
+        return info("raft").containsKey(HuckSource.CLUSTER_ID);
     }
 
     boolean isClusterNode() {
@@ -94,12 +117,14 @@ final class SourceRedis {
 
     /** Returns the source code of each function library. Redis before 7.0 has none. */
     Set<String> libraries() {
+        return version().matches("[1-6]\\..*") ? Set.of() : libraries(call("FUNCTION", "LIST", "WITHCODE"));
+    }
+
+    static Set<String> libraries(Result list) {
         Set<String> libraries = new HashSet<>();
-        if (!version().matches("[1-6]\\..*")) {
-            for (Result library : ((Result.Array) call("FUNCTION", "LIST", "WITHCODE")).elements()) {
-                List<Result> fields = ((Result.Array) library).elements();
-                libraries.add(fields.get(fields.size() - 1).asString());
-            }
+        for (Result library : ((Result.Array) list).elements()) {
+            List<Result> fields = ((Result.Array) library).elements();
+            libraries.add(fields.get(fields.size() - 1).asString());
         }
         return libraries;
     }

@@ -34,7 +34,7 @@ public final class CommandVersionGate {
      */
     public static final int REDIS_7_4_VERSION = 4;
 
-    /** The command version that enables {@link MemoryGrants}, and sends a shard only the scripts that it lacks. */
+    /** The command version that enables {@link MemoryGrants} and replication to followers, and sends a shard only the scripts that it lacks. */
     public static final int NODE_LIMITS_VERSION = 5;
     /** The write commands of the first release, in which {@code SET} had no options. */
     private static final Set<String> VERSION_1_WRITES = Set.of(
@@ -66,6 +66,20 @@ public final class CommandVersionGate {
     /** Whether a log entry may restore a payload of Redis 8.10 or Valkey 9.2, which earlier command versions refuse. */
     public static boolean acceptsRedis810Payloads(WriteContext context) {
         return context.version() >= NODE_LIMITS_VERSION;
+    }
+
+    /** Fails a write of replication or of the check for shards, as earlier releases do, unless the entry's version has it. */
+    public static void requireReplication(WriteContext context, Command command) {
+        if (context.version() < NODE_LIMITS_VERSION) {
+            throw CommandException.unknown(command);
+        }
+    }
+
+    /** Refuses such a command before it is proposed, if a member is known to lack it. */
+    public static void checkReplicationBeforeProposal(Caller caller) {
+        if (caller.version() != 0 && caller.version() < NODE_LIMITS_VERSION) {
+            throw oldMembersError();
+        }
     }
 
     /** Whether the command version of a log entry does not have a command of this name. */

@@ -43,6 +43,8 @@ public final class Database {
     private final KeyAccessTracker accessTracker = new KeyAccessTracker();
     private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
     private final KeyReporter keyReporter = new KeyReporter();
+    private final ReplicationEffects effects = new ReplicationEffects(this);
+    private final CrossSlotCheck crossSlotCheck = new CrossSlotCheck();
     private final CommandHeapGuard memoryGuard = new CommandHeapGuard(this::settings, this::estimatedBytes);
     private final CommandVersionGate versionGate;
     /** Any thread may read the settings. */
@@ -138,13 +140,23 @@ public final class Database {
     @Nullable
     public StoredValue inspect(ReadContext context, byte[] key) {
         StoredValue value = current.get(key);
-        return value == null || ExpiryIndex.isExpired(context, value.effectiveDeadline()) ? null : value;
+        return value == null || isHidden(context, key, value.effectiveDeadline()) ? null : value;
+    }
+
+    /** Whether a stored key has expired. A follower must delete the key before a command that relies on its absence. */
+    private boolean isHidden(ReadContext context, byte[] key, long deadline) {
+        boolean isExpired = ExpiryIndex.isExpired(context, deadline);
+        if (isExpired) {
+            effects.onKeyRemoved(key);
+        }
+        return isExpired;
     }
 
     /** Runs a command of a script or transaction, and counts its lookups if it is a read. */
     public void runNested(CommandTable table, WriteContext context, Command command, Reply reply) throws IOException {
         CommandSpec spec = table.spec(command);
         isInNestedRead = spec != null && spec.flags().contains("readonly");
+        crossSlotCheck.onNestedCommand(spec, command);
         try {
             CommandVersionGate.run(table, context, command, reply);
         } finally {
@@ -171,7 +183,7 @@ public final class Database {
         byte[] stored = current.keys.get(key);
         return stored != null
                 && !(current.keys.isMarked()
-                        && ExpiryIndex.isExpired(context, StoredValue.effectiveDeadline(stored, 0, stored.length)));
+                        && isHidden(context, key, StoredValue.effectiveDeadline(stored, 0, stored.length)));
     }
 
     /** A callback that receives keys in ascending order. */
@@ -257,6 +269,7 @@ public final class Database {
             recordChange(context, selected, key);
             signalStreamRemoval(context, key);
             current.discard(key);
+            effects.onKeyRemoved(key);
             notifications.send(context, 'e', "evicted", key);
         }
     }
@@ -328,8 +341,12 @@ public final class Database {
 
     /** Opens a stored value as a hash, or returns an empty hash for null. */
     public HashValue hash(ReadContext context, @Nullable StoredValue value) {
-        return new HashValue(
+        HashValue hash = new HashValue(
                 context, current.elements, value == null ? null : value.content(StoredValue.DataType.HASH));
+        if (effects.isRecording()) {
+            hash.recordChangedFields();
+        }
+        return hash;
     }
 
     /**
@@ -342,8 +359,10 @@ public final class Database {
         boolean isEmpty = hash.size() == 0;
         reportExpiredFields(context, key, hash.countRemovedExpired() + (isEmpty ? hash.countExpired() : 0));
         if (isEmpty) {
+            effects.describe("DEL", (Object) key);
             remove(context, key);
         } else {
+            effects.onHashChanged(key, hash);
             store(context, key, old, StoredValue.DataType.HASH, hash.content());
         }
         return !isEmpty;
@@ -399,6 +418,14 @@ public final class Database {
         return notifications;
     }
 
+    public ReplicationEffects effects() {
+        return effects;
+    }
+
+    public CrossSlotCheck crossSlotCheck() {
+        return crossSlotCheck;
+    }
+
     /** Returns the reporter of keys for client-side caching. */
     public KeyReporter keyReporter() {
         return keyReporter;
@@ -406,6 +433,7 @@ public final class Database {
 
     private void beforeChange(WriteContext context, byte[] key) {
         keyReporter.changed(key);
+        effects.onKeyChanged(key);
         recordChange(context, selected, key);
         if (context.isPast(current.fieldDeadlines.next())) {
             // A hash whose fields have all expired may be overwritten before a tick has removed it.
@@ -542,6 +570,8 @@ public final class Database {
                 HashValue hash = hash(context, value);
                 recordFieldExpiry(key, hash);
                 hash.removeExpired(limit - expiredFields);
+                effects.onHashChanged(key, hash);
+                effects.endCommand();
                 current.update(key, value, hash.content());
                 reportExpiredFields(context, key, hash.countRemovedExpired());
             }
@@ -560,6 +590,7 @@ public final class Database {
         recordFieldExpiry(key, hash);
         reportExpiredFields(context, key, hash.countExpired());
         current.discard(key);
+        effects.onKeyRemoved(key);
         notifications.send(context, 'g', "del", key);
         return true;
     }
@@ -579,6 +610,7 @@ public final class Database {
         keyReporter.expired(key);
         signalStreamRemoval(context, key);
         current.discard(key);
+        effects.onKeyRemoved(key);
         notifications.send(context, 'x', "expired", key);
         expired++;
         return true;

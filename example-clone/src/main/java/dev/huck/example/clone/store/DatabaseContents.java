@@ -32,7 +32,7 @@ public final class DatabaseContents {
 
     /** Returns the value of a key, even if the key has expired, or null if there is no value. */
     @Nullable
-    StoredValue get(byte[] key) {
+    public StoredValue get(byte[] key) {
         byte[] stored = keys.get(key);
         if (stored == null) {
             return null;

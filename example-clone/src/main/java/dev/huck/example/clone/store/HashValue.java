@@ -7,6 +7,9 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,9 @@ public final class HashValue {
 
     /** The number of expired fields that this object has removed or overwritten. */
     private long removedExpired;
+
+    /** Null unless a follower needs them. */
+    private @Nullable Set<ByteBuffer> changedFields;
 
     /**
      * Opens a hash.
@@ -204,11 +210,13 @@ public final class HashValue {
             removeStored(field);
             removedExpired++;
         }
+        onChanged(field);
         return fields.put(field, value) == null;
     }
 
     /** Sets the deadline of an existing field, or removes its TTL if the deadline is {@link ExpiryIndex#NONE}. */
     public void setDeadline(byte[] field, long deadline) {
+        onChanged(field);
         if (deadlines == null && deadline != ExpiryIndex.NONE) {
             deadlines = new HashFieldDeadlines(elements, fields.reserveCollection());
         }
@@ -233,6 +241,23 @@ public final class HashValue {
             removeStored(deadlines.nthField(0));
             removedExpired++;
         }
+    }
+
+    void recordChangedFields() {
+        changedFields = new LinkedHashSet<>();
+    }
+
+    private void onChanged(byte[] field) {
+        if (changedFields != null) {
+            changedFields.add(ByteBuffer.wrap(field));
+        }
+    }
+
+    /** Returns the fields that were set or removed, or got another TTL, since {@link #recordChangedFields}. */
+    List<byte[]> changedFields() {
+        return changedFields == null
+                ? List.of()
+                : changedFields.stream().map(ByteBuffer::array).toList();
     }
 
     long countRemovedExpired() {

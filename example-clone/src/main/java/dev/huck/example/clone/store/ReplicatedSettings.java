@@ -196,7 +196,7 @@ public record ReplicatedSettings(
     }
 
     /** Parses a memory size. As in Redis, 1k is 1,000 bytes and 1kb is 1,024 bytes. */
-    private static long size(String name, String value) {
+    public static long size(String name, String value) {
         Matcher size = SIZE.matcher(value.toLowerCase(Locale.ROOT));
         if (size.matches()) {
             long unit = 1;

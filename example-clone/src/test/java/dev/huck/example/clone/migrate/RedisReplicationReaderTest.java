@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RedisReplicationReaderTest {
     private final MigrationBatchQueue batches = new MigrationBatchQueue("", 1);
     private final RedisReplicationReader replica = new RedisReplicationReader(
-            new ServerEndpoint("127.0.0.1", 1, null, null, null),
+            new SourceRedis(new ServerEndpoint("127.0.0.1", 1, null, null, null)),
             null,
             ExistingDataPolicy.REFUSE,
             (commands, after) -> batches.add(0, commands, after),

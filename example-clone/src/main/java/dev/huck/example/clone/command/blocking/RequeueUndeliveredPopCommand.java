@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class RequeueUndeliveredPopCommand {
     private final Database database;
     private final PopRedelivery redelivery;
     private final String name;
+    private final List<String> push;
     private final ElementRestorer restorer;
 
     /** The part of a push-back that depends on the data type. */
@@ -48,8 +50,10 @@ public final class RequeueUndeliveredPopCommand {
         void add(WriteContext context, byte[] key, @Nullable StoredValue old, List<byte[]> words);
     }
 
+    /** @param push the name and the options of the command of Redis that does what the restorer does */
     public RequeueUndeliveredPopCommand(
-            Database database, PopRedelivery redelivery, String name, ElementRestorer restorer) {
+            Database database, PopRedelivery redelivery, String name, List<String> push, ElementRestorer restorer) {
+        this.push = push;
         this.redelivery = redelivery;
         this.database = database;
         this.name = name;
@@ -113,10 +117,24 @@ public final class RequeueUndeliveredPopCommand {
         StoredValue old = database.find(context, key);
         if (old != null || deadline == ExpiryIndex.NONE) {
             restorer.add(context, key, old, words);
+            describe(key, words);
         } else if (!ExpiryIndex.expiresImmediately(context, deadline)) {
             restorer.add(context, key, null, words);
             StoredValue added = Objects.requireNonNull(database.find(context, key));
             database.set(context, key, added.withDeadline(deadline));
+            describe(key, words);
+            database.effects().describe("PEXPIREAT", key, deadline);
+        }
+    }
+
+    private void describe(byte[] key, List<byte[]> words) {
+        if (database.effects().isRecording()) {
+            database.effects()
+                    .describe(
+                            push.get(0),
+                            Stream.of(List.of(key), push.subList(1, push.size()), words)
+                                    .flatMap(List::stream)
+                                    .toArray());
         }
     }
 }

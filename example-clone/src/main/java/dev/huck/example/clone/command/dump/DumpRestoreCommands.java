@@ -62,15 +62,20 @@ public final class DumpRestoreCommands {
         // The output buffer doubles as it grows, and is copied at the end.
         database.memoryGuard().checkTemporary(3 * database.estimatedBytes(value));
         try {
-            reply.bulk(DumpPayload.of(
-                    value.firstFieldDeadline() != ExpiryIndex.NONE,
-                    out -> RdbValueWriter.write(value, database.elements().entries(), type -> {
-                        out.writeByte(type);
-                        return out;
-                    })));
+            reply.bulk(payloadOf(value, database));
         } catch (UncheckedIOException e) {
             throw new CommandException("ERR the dump of a value may take 512 MB at most; redis-cli --rdb has no limit");
         }
+    }
+
+    /** Serializes a value of the selected database. */
+    static byte[] payloadOf(StoredValue value, Database database) {
+        return DumpPayload.of(
+                value.firstFieldDeadline() != ExpiryIndex.NONE,
+                out -> RdbValueWriter.write(value, database.elements().entries(), type -> {
+                    out.writeByte(type);
+                    return out;
+                }));
     }
 
     private record RestoreOptions(boolean replaces, boolean isAbsolute, long idleSeconds, long frequency) {

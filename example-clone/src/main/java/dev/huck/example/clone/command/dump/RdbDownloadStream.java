@@ -16,8 +16,13 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ByteConnection connection;
     private boolean isClosed;
+
+    /** When the next line break is due; 0 unless the client is a follower. Used by the sending thread. */
+    private long keepAliveAt;
 
     RdbDownloadStream(ByteConnection connection) {
         this.connection = connection;
@@ -36,6 +41,26 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
             }
             connection.write(ByteBuffer.wrap(bytes, offset + done, Math.min(CHUNK_BYTES, length - done)));
         }
+    }
+
+    void write(ByteBuffer bytes) throws IOException {
+        write(bytes.array(), bytes.position(), bytes.remaining());
+    }
+
+    void enableKeepAlive() {
+        keepAliveAt = System.nanoTime() + KEEP_ALIVE_NANOS;
+    }
+
+    /** Sends a follower a line break each second, with which Redis shows that a dump is still being prepared. */
+    void keepAlive() throws IOException {
+        if (keepAliveAt != 0 && System.nanoTime() - keepAliveAt > 0) {
+            enableKeepAlive();
+            write('\n');
+        }
+    }
+
+    synchronized boolean isClosed() {
+        return isClosed;
     }
 
     /** Sends an error in place of the dump. */

@@ -17,6 +17,7 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
@@ -33,6 +34,9 @@ public final class RedisImportCommands {
     /** The maximum length of a step's note, which has a position for each master of a Redis Cluster. */
     public static final int MAX_NOTE_BYTES = 20_000;
 
+    /** In a step, deletes the keys from one slot to another, as a flush of one shard of the source has. */
+    public static final String FLUSH_SLOTS = "flushslots";
+
     private static final String NAME = "import";
     private static final int STATUS_FIELDS = 5;
     private static final int MAX_ARGUMENT_BYTES = 200;
@@ -44,6 +48,9 @@ public final class RedisImportCommands {
     private final RedisImportStepRunner steps;
     private CommandTable commands = CommandTable.EMPTY;
     private RedisImportProgress progress = RedisImportProgress.NONE;
+
+    /** Where the data went when this cluster was fenced; empty if it accepts writes. */
+    private String movedTo = "";
 
     public RedisImportCommands(Database database, ReadyKeys readyKeys, ScriptCommands scripts) {
         this.database = database;
@@ -132,8 +139,22 @@ public final class RedisImportCommands {
         return progress.isActive();
     }
 
+    String movedTo() {
+        return movedTo;
+    }
+
+    void setMovedTo(String place) {
+        movedTo = place;
+    }
+
+    /** Returns how old the newest moment is up to which this group has all writes of a followed Huck cluster. */
+    public OptionalLong lagMillis() {
+        long upTo = progress.sourceMillis();
+        return upTo == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, System.currentTimeMillis() - upTo));
+    }
+
     /**
-     * Wraps a write handler so that it is refused during an import. Transactions and scripts may start, because their
+     * Wraps a write handler so that it is refused during an import, and in a fenced cluster. Transactions and scripts may start, because their
      * commands pass through this check too.
      */
     public WriteHandler around(WriteHandler handler) {
@@ -141,6 +162,11 @@ public final class RedisImportCommands {
             if (isActive() && !(context instanceof RedisImportStepRunner.NonExpiringContext) && changesData(command)) {
                 throw new CommandException("READONLY this cluster is being filled by import or follow; it takes writes"
                         + " when that is done, or after IMPORT END");
+            }
+            if (!movedTo.isEmpty()
+                    && !(context instanceof RedisImportStepRunner.NonExpiringContext)
+                    && changesData(command)) {
+                throw new CommandException("READONLY the data has moved to " + movedTo + ": connect to that cluster");
             }
             handler.run(context, command, reply);
         };
@@ -151,7 +177,7 @@ public final class RedisImportCommands {
         return spec != null
                 && spec.flags().contains("write")
                 && !spec.flags().contains("internal")
-                && !command.name().equals(NAME);
+                && !spec.flags().contains("admin");
     }
 
     private static void checkRun(Command command) {
@@ -214,6 +240,7 @@ public final class RedisImportCommands {
                 throw new CommandException("INUSE the cluster has data, or another import has begun");
             }
             progress = RedisImportProgress.NONE.withRun(command.string(1));
+            movedTo = ""; // The data comes back.
         }
         reply.ok();
     }

@@ -5,6 +5,7 @@ import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,19 @@ public record RedisImportProgress(String run, long step, String note, String fai
 
     public boolean isActive() {
         return !run.isEmpty();
+    }
+
+    /**
+     * Returns the Unix time in milliseconds up to which all writes of the source are applied; 0 if the note does not say. A note has
+     * four words for each stream of a Huck cluster, of which the last is that time.
+     */
+    long sourceMillis() {
+        return Stream.of(note.split(",", -1))
+                .mapToLong(position -> position.matches("(\\S+ ){3}\\d{1,18}")
+                        ? Long.parseLong(position.substring(position.lastIndexOf(' ') + 1))
+                        : 0)
+                .min()
+                .orElse(0);
     }
 
     /** Returns a copy with the given run ID and without the fragments of an incomplete step. */

@@ -11,6 +11,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.internal.Texts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisImportStepRunner {
     private static final int MAX_ERROR_TEXT_LENGTH = 200;
+
+    private static final int FLUSH_BATCH_KEYS = 1_000;
 
     private final Database database;
     private final ReadyKeys readyKeys;
@@ -52,7 +55,9 @@ final class RedisImportStepRunner {
         readyKeys.inTransaction(true);
         try {
             for (Command part : parts) {
-                String error = run(nonExpiring, part, tableOf(part, commands));
+                String error = isSlotFlush(context, part)
+                        ? flushSlots(nonExpiring, part, commands)
+                        : run(nonExpiring, part, tableOf(part, commands));
                 if (error != null) {
                     String key = part.count() == 0 ? "" : " " + printable(part.string(0));
                     return "the copy can't go on, as '" + part.name() + key + "' has failed in database "
@@ -76,6 +81,31 @@ final class RedisImportStepRunner {
         }
     }
 
+    private static boolean isSlotFlush(WriteContext context, Command part) {
+        return part.name().equals(RedisImportCommands.FLUSH_SLOTS)
+                && part.count() == 2
+                && context.version() >= CommandVersionGate.NODE_LIMITS_VERSION;
+    }
+
+    private @Nullable String flushSlots(WriteContext context, Command flush, CommandTable commands) throws IOException {
+        long first = flush.integer(0);
+        long last = flush.integer(1);
+        List<byte[]> keys = new ArrayList<>();
+        String error = null;
+        for (byte[] from = {}; error == null; from = keys.get(keys.size() - 1)) {
+            keys.clear();
+            database.visit(context, from, (key, kind) -> {
+                int slot = HashSlot.of(key);
+                return slot < first || slot > last || (keys.add(key) && keys.size() < FLUSH_BATCH_KEYS);
+            });
+            if (keys.isEmpty()) {
+                break;
+            }
+            error = run(context, Command.of("del", keys.toArray()), commands);
+        }
+        return error;
+    }
+
     private CommandTable tableOf(Command part, CommandTable commands) {
         return common.contains(part.name()) ? common : commands;
     }
@@ -91,10 +121,11 @@ final class RedisImportStepRunner {
             }
             CommandSpec spec = tableOf(part, commands).spec(part);
             boolean isTooNew = CommandVersionGate.lacksCommand(context, part);
-            if (spec == null
-                    || isTooNew
-                    || spec.flags().contains("admin")
-                    || spec.flags().contains("internal")) {
+            if (!isSlotFlush(context, part)
+                    && (spec == null
+                            || isTooNew
+                            || spec.flags().contains("admin")
+                            || spec.flags().contains("internal"))) {
                 throw new CommandException(
                         "ERR the source has sent '" + printable(part.name()) + "', which Huck lacks");
             }

@@ -55,8 +55,8 @@ public final class RecentScanCursors {
     }
 
     /** Writes the last section of a snapshot, oldest cursor first. Writes nothing if there are no cursors. */
-    public void write(DataOutput out) throws IOException {
-        if (isEmpty()) {
+    public void write(DataOutput out, boolean hasLaterSection) throws IOException {
+        if (isEmpty() && !hasLaterSection) {
             return;
         }
         out.writeInt(keys.size());

@@ -47,11 +47,12 @@ public final class ListMoveAndPopCommands {
     }
 
     private RequeueUndeliveredPopCommand pushBackCommand(PopRedelivery redelivery, String name, boolean atLeft) {
-        return new RequeueUndeliveredPopCommand(database, redelivery, name, (context, key, old, elements) -> {
-            ListValue list = old == null ? database.newList() : database.list(old);
-            elements.forEach(element -> list.push(element, atLeft));
-            lists.store(context, key, old, list);
-        });
+        return new RequeueUndeliveredPopCommand(
+                database, redelivery, name, List.of(atLeft ? "LPUSH" : "RPUSH"), (context, key, old, elements) -> {
+                    ListValue list = old == null ? database.newList() : database.list(old);
+                    elements.forEach(element -> list.push(element, atLeft));
+                    lists.store(context, key, old, list);
+                });
     }
 
     /** The end of the source list to pop from, and the end of the destination list to push to. */

@@ -33,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL}, {@code FCALL}, {@code SCRIPT} and their variants. A script is one log entry and runs on every node. */
@@ -331,6 +332,13 @@ public final class ScriptCommands {
                 ReplicatedScriptCache.write(stored, out);
             }
         }
+    }
+
+    /** Returns the source of each library by its name. */
+    public Map<String, byte[]> librarySources() {
+        Map<String, byte[]> sources = new TreeMap<>();
+        libraries.all().forEach(library -> sources.put(library.name(), library.source()));
+        return sources;
     }
 
     public boolean hasLibraries() {

@@ -4,6 +4,7 @@ import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.KeyReporter;
 import dev.huck.example.clone.store.Redis74Syntax;
@@ -18,6 +19,7 @@ import dev.huck.raft.api.spi.ScriptEngine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -186,11 +188,23 @@ final class ScriptInvocation implements ScriptEngine.Run {
         checkMemory(spec, command);
         if (settings.shard().exists()) {
             ShardRules.checkInScript(settings.shard(), keys, spec, commands.tips(command.name()), command);
+        } else if (database.crossSlotCheck().capture().isOn()) {
+            reportToShardCheck(spec, command);
         }
         keyReporter.nestedCommand(command);
         database.runNested(table, context, command, reply);
         hasWritten =
                 hasWritten || spec.flags().contains("write") || command.name().endsWith("publish");
+    }
+
+    private void reportToShardCheck(CommandSpec spec, Command command) {
+        CrossSlotCheck check = database.crossSlotCheck();
+        check.onScriptCommand(keys, spec, command);
+        try {
+            ShardRules.check(command);
+        } catch (CommandException refusal) {
+            check.add(command.name().toUpperCase(Locale.ROOT) + " in a script", String.valueOf(refusal.getMessage()));
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Commands that add, remove and read the members of a set, which is stored as a map with empty values. */
 public final class SetCommands {
@@ -145,6 +146,12 @@ public final class SetCommands {
         popped.forEach(set::remove);
         if (!popped.isEmpty()) {
             database.store(context, key, old, KIND, set);
+            if (database.effects().isRecording()) {
+                database.effects()
+                        .describe(
+                                "SREM",
+                                Stream.concat(Stream.of(key), popped.stream()).toArray());
+            }
         }
         if (isOne) {
             ReplyHelpers.bulkOrNil(reply, popped.isEmpty() ? null : popped.get(0));

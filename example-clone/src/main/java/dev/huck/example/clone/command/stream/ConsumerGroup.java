@@ -1,11 +1,13 @@
 package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.store.ReplicationEffects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,13 @@ public final class ConsumerGroup {
     private StreamId lastDelivered = StreamId.MIN;
     private long entriesRead;
 
+    /** Passes on the name and the arguments of a command for followers, without the key and the group. */
+    interface ChangeListener {
+        void onChange(String command, Object... arguments);
+    }
+
+    private @Nullable ChangeListener listener;
+
     ConsumerGroup(byte[] name, BTreePrefixView positions, BTreePrefixView ofGroups) {
         this.name = name;
         this.positions = positions;
@@ -101,6 +110,20 @@ public final class ConsumerGroup {
         return this;
     }
 
+    /** Describes the following changes to followers, for a command whose outcome depends on the time. */
+    void describeChanges(ReplicationEffects effects, byte[] key) {
+        if (effects.isRecording()) {
+            listener = (command, arguments) -> {
+                String[] words = command.split(" ", -1);
+                effects.describe(
+                        words[0],
+                        Stream.of(Stream.of(words).skip(1), Stream.of(key, name), Stream.of(arguments))
+                                .flatMap(some -> some)
+                                .toArray());
+            };
+        }
+    }
+
     public byte[] name() {
         return name;
     }
@@ -118,6 +141,9 @@ public final class ConsumerGroup {
     void moveTo(StreamId id, long entries) {
         lastDelivered = id;
         entriesRead = entries;
+        if (listener != null) {
+            listener.onChange("XGROUP SETID", id.toString(), "ENTRIESREAD", entries);
+        }
         positions.put(
                 name,
                 ByteBuffer.allocate(StreamId.BYTES + Long.BYTES)
@@ -143,6 +169,9 @@ public final class ConsumerGroup {
 
     /** Adds a consumer, or updates its times. */
     public void putConsumer(GroupConsumer consumer) {
+        if (listener != null && !hasConsumer(consumer.name)) {
+            listener.onChange("XGROUP CREATECONSUMER", (Object) consumer.name);
+        }
         consumers.put(consumer.name, consumer.encode());
     }
 
@@ -220,7 +249,20 @@ public final class ConsumerGroup {
 
     /** Adds a pending entry, or replaces the pending entry with the same ID. The entry's consumer must exist. */
     public void putPending(PendingEntry entry) {
-        acknowledge(entry.id());
+        if (listener != null) {
+            listener.onChange(
+                    "XCLAIM",
+                    entry.consumer(),
+                    0,
+                    entry.id().toString(),
+                    "TIME",
+                    entry.delivered(),
+                    "RETRYCOUNT",
+                    entry.deliveries(),
+                    "FORCE",
+                    "JUSTID");
+        }
+        removePending(entry.id());
         byte[] id = entry.id().encode();
         pending.put(id, entry.encode());
         named(byConsumer, entry.consumer()).put(id, NOTHING);
@@ -228,6 +270,13 @@ public final class ConsumerGroup {
 
     /** Removes a pending entry, and returns whether the entry was pending. */
     boolean acknowledge(StreamId id) {
+        if (listener != null) {
+            listener.onChange("XACK", id.toString());
+        }
+        return removePending(id);
+    }
+
+    private boolean removePending(StreamId id) {
         byte[] key = id.encode();
         byte[] old = pending.remove(key);
         if (old != null) {

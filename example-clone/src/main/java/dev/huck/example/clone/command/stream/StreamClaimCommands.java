@@ -116,6 +116,7 @@ public final class StreamClaimCommands {
             }
             stream = found;
             group = named;
+            group.describeChanges(streams.effects(), command.bytes(0));
             allocations = found.newCounter();
         }
 

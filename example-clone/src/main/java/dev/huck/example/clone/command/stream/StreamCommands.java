@@ -7,6 +7,7 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -18,6 +19,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,10 @@ public final class StreamCommands {
                         .help("Does the same as XRANGE, newest first.", "key", "end", "start", "[COUNT count]"));
     }
 
+    ReplicationEffects effects() {
+        return database.effects();
+    }
+
     /** Returns the stream at a key, or null if the key does not exist. */
     @Nullable
     StreamValue find(ReadContext context, byte[] key) {
@@ -147,13 +153,26 @@ public final class StreamCommands {
         addition.trim().apply(stream, perBlock);
         store(context, key, old, stream);
         readyKeys.markReady(context, key, KIND);
+        if (effects().isRecording() && addition.trim().isRepeatable()) {
+            effects().describe("XADD", addition.exactArguments(entry.id(), stream.length()));
+        }
         reply.text(entry.id().toString());
     }
 
     private void xtrim(WriteContext context, Command command, Reply reply) {
         StreamTrimOptions trim = StreamTrimOptions.of(command);
         long perBlock = database.settings().streamBlock();
-        shorten(context, command, reply, stream -> trim.apply(stream, perBlock));
+        shorten(context, command, reply, stream -> {
+            long before = stream.length();
+            trim.apply(stream, perBlock);
+            if (effects().isRecording() && trim.isRepeatable() && stream.length() < before) {
+                effects()
+                        .describe(
+                                "XTRIM",
+                                Stream.concat(Stream.of(command.bytes(0)), trim.exactWords(stream.length()))
+                                        .toArray());
+            }
+        });
     }
 
     private void xdel(WriteContext context, Command command, Reply reply) {

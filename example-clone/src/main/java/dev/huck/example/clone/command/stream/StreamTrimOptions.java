@@ -4,6 +4,7 @@ import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The trimming options of {@code XTRIM} and {@code XADD}, which decide how many of the oldest entries are removed. */
@@ -77,6 +78,24 @@ final class StreamTrimOptions {
         }
         trim.check();
         return trim;
+    }
+
+    /** Whether {@link #exactWords} can describe the trimming: {@code ACKED} leaves gaps, and with {@code ~} ends at a block. */
+    boolean isRepeatable() {
+        return policy != ReferencePolicy.ACKED || !isApproximate;
+    }
+
+    /** Returns options that remove the same entries whatever the blocks are, given the length that the trimming has left. */
+    Stream<Object> exactWords(long length) {
+        if (!trims()) {
+            return Stream.of();
+        }
+        Stream<Object> threshold = isApproximate
+                ? Stream.of("MAXLEN", length)
+                : minId == null ? Stream.of("MAXLEN", maxLength) : Stream.of("MINID", minId.toString());
+        return policy == null || policy == ReferencePolicy.KEEPREF
+                ? threshold
+                : Stream.concat(threshold, Stream.of(policy.name()));
     }
 
     /** Validates the combination of options after all options have been parsed. */

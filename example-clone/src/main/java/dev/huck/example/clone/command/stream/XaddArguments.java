@@ -4,6 +4,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed arguments of {@code XADD}. */
@@ -58,6 +60,17 @@ final class XaddArguments {
 
     boolean createsStream() {
         return createsStream;
+    }
+
+    /** Returns the arguments with which a follower adds the same entry, and keeps a stream of the same length. */
+    Object[] exactArguments(StreamId id, long length) {
+        return Stream.of(
+                        Stream.of(xadd.bytes(0)),
+                        trim.exactWords(length),
+                        Stream.of(id.toString()),
+                        IntStream.range(firstField, xadd.count()).mapToObj(xadd::bytes))
+                .flatMap(some -> some)
+                .toArray();
     }
 
     StreamTrimOptions trim() {

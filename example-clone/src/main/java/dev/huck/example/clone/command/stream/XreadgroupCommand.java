@@ -84,6 +84,7 @@ public final class XreadgroupCommand {
             StreamValue stream = all.get(i);
             // The group is reloaded because the command may name the same key twice.
             ConsumerGroup group = Objects.requireNonNull(stream.group(options.group()));
+            group.describeChanges(database.effects(), options.key(i));
             StreamId after = options.id(i);
             List<StreamEntry> entries = after == null
                     ? deliverNew(context, options, i, stream, group, allocations)

@@ -54,7 +54,8 @@ public final class ShardRules {
             }
             case "sync", "psync" ->
                 throw new CommandException(
-                        "ERR each shard has its own data: use bin/clone export, which fetches a dump of each");
+                        "ERR each shard has its own data: use bin/clone export or follow, which fetch that of each");
+            case "shardcheck" -> throw new CommandException("ERR this cluster has shards already");
             default -> {}
         }
     }

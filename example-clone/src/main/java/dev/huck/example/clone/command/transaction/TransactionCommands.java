@@ -342,6 +342,7 @@ public final class TransactionCommands {
         LoggedTransaction parts = LoggedTransaction.of(command);
         eviction.admitTransaction(CommandVersionGate.knownCommands(context, parts.commands));
         for (WatchedKey watched : parts.watched) {
+            database.crossSlotCheck().onWatchedKey(watched.key);
             if (database.isChangedAfter(watched.since, context, watched.database, watched.key)) {
                 reply.nilArray();
                 return;

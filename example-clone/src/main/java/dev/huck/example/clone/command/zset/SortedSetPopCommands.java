@@ -40,7 +40,8 @@ public final class SortedSetPopCommands {
         this.database = database;
         this.sets = sets;
         blocking = new BlockingPops(database, readyKeys);
-        pushBackCommand = new RequeueUndeliveredPopCommand(database, redelivery, "zadd-back", this::pushBack);
+        pushBackCommand = new RequeueUndeliveredPopCommand(
+                database, redelivery, "zadd-back", List.of("ZADD", "NX"), this::pushBack);
     }
 
     public void declare(CommandTable.Builder table) {

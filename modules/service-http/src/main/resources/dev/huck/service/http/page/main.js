@@ -6,7 +6,7 @@ import { forgetData, listenToData, offerData } from './data.js';
 import { showGroups } from './groups.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';
-import { showProblems } from './problems.js';
+import { showProblems, showStandby } from './problems.js';
 import { showRing } from './ring.js';
 import { Denied, Refused, Source } from './source.js';
 import { metricsOf, showSummary, mergeReports } from './summary.js';
@@ -48,6 +48,7 @@ async function pollHistory() {
   setText(byId('program'), program ? (version === huck ? `Huck ${program}` : program) : 'Huck');
   setText(byId('version'), version === huck ? version : `${version} on Huck ${huck}`);
   showCharts(history, nameAt(history.node));
+  if (program === 'clone') source.standby().then(showStandby, () => showStandby(null));
   await offerData(program);
   if (byId('login').hidden) reveal('cluster');
 }

@@ -5,6 +5,9 @@ import { byId, element, listOf, setText, span } from './words.js';
 /** The alert on the age of backups has the same limit. */
 const OVERDUE_INTERVALS = 1.5;
 
+/** The alert on the lag of a standby has the same limit. */
+const MAX_LAG_MILLIS = 30_000;
+
 export const isUnavailable = (group) => group.problems.includes('unavailable');
 
 export const isEndangered = (group) => group.problems.length > 0 && !isUnavailable(group);
@@ -59,4 +62,14 @@ export function showProblems(cluster) {
   const [type, text] = backupState(cluster);
   byId('backup').className = `of-members ${type}`;
   setText(byId('backup'), text);
+}
+
+export function showStandby(state) {
+  const lag = state?.standby_lag_ms;
+  const isLate = lag > MAX_LAG_MILLIS;
+  let text = state?.fenced ? 'The cluster refuses writes, because its data has moved to another cluster.' : '';
+  if (lag !== undefined) text = `This standby is ${span(lag)} behind its source.${isLate ? ' Check that follow runs and reaches the source.' : ''}`;
+  byId('standby').hidden = !text;
+  byId('standby').className = isLate || state?.fenced ? 'risk' : '';
+  setText(byId('standby'), text);
 }

@@ -94,6 +94,11 @@ export class Source {
     return this.#json(`${this.at}/page/history`, POLL_TIMEOUT_MILLIS);
   }
 
+  /** Returns the clone's lag as a standby, and whether it is fenced. */
+  async standby() {
+    return this.#json(`${this.home}/page/standby`, POLL_TIMEOUT_MILLIS);
+  }
+
   /** Returns a page of the program's data from the node that served the page; null if the program shows no data. */
   async data(program, query) {
     return this.#json(`${this.home}/page/data/${encodeURIComponent(program)}?${new URLSearchParams(query)}`, DATA_TIMEOUT_MILLIS);

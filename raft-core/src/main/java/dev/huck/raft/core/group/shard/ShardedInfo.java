@@ -22,6 +22,7 @@ final class ShardedInfo {
             "stats",
             "commandstats",
             "latencystats",
+            "follow",
             "keyspace");
 
     /** The fields that are added up, beside all fields of the sections {@code Keyspace} and {@code Commandstats}. */
@@ -36,6 +37,8 @@ final class ShardedInfo {
             "expired_keys",
             "expired_subkeys",
             "evicted_keys",
+            "followers",
+            "followed_backlog_bytes",
             "unconfirmed_pops",
             "keyspace_hits",
             "keyspace_misses",
@@ -81,6 +84,11 @@ final class ShardedInfo {
                                     name,
                                     value,
                                     (sum, more) -> Long.toString(Long.parseLong(sum) + Long.parseLong(more)));
+                        } else if (name.equals("standby_lag_ms") || name.equals("fenced")) {
+                            own.merge(
+                                    name,
+                                    value,
+                                    (most, other) -> Long.parseLong(other) > Long.parseLong(most) ? other : most);
                         } else if (title.equals("Latencystats")) {
                             own.putIfAbsent(name, value);
                         }

@@ -1,0 +1,218 @@
+package dev.huck.example.clone.command.dump;
+
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.store.ReplicationEffects;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's replication stream, which is part of the replicated state: each replica derives the same bytes from the log, so a follower
+ * can continue at any of them. The stream exists from a follower's first ping until an hour after the last. State machine thread only,
+ * unless stated otherwise.
+ *
+ * <p>Each term gives the stream a new replication ID. A cluster that has lost entries, as in a power failure at a low durability,
+ * thus refuses a follower that has them.
+ */
+public final class ReplicationStream {
+    static final long DEFAULT_BACKLOG_BYTES = 64 << 20;
+
+    private static final long TTL_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long MIN_PING_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final int MAX_EARLIER_IDS = 100;
+
+    /** The backlogs of a node, and what it keeps for slow followers, may take its heap divided by this number. */
+    private static final int HEAP_DIVISOR = 8;
+
+    /** A replication ID, and the offset at which the next one began. */
+    record EarlierId(String id, long end) {}
+
+    /** The work of a write or a tick. */
+    public interface Change {
+        void apply() throws IOException;
+    }
+
+    private final Database database;
+    private final EffectEncoder encoder = new EffectEncoder(this::append);
+    private long backlogBytes = DEFAULT_BACKLOG_BYTES;
+    private @Nullable ReplicationBacklog backlog;
+
+    /** Empty without a stream. Any thread may read the ID, which changes before the first byte that belongs to it. */
+    private volatile String id = "";
+
+    private List<EarlierId> earlierIds = List.of();
+    private long term;
+    private long lastPingNanos;
+
+    public ReplicationStream(Database database) {
+        this.database = database;
+    }
+
+    /** Must be the outermost wrapper, because the effects of a transaction or script stay together. */
+    public WriteHandler around(WriteHandler handler) {
+        return (context, command, reply) -> {
+            if (backlog == null || database.effects().isRecording()) {
+                handler.run(context, command, reply);
+            } else {
+                record(context, true, () -> handler.run(context, command, reply));
+            }
+        };
+    }
+
+    /** Runs a tick, and ends a stream that nobody follows. */
+    public void tick(WriteContext context, Change tick) throws IOException {
+        if (context.nanos() >= nextTick()) {
+            stop();
+        }
+        if (backlog == null) {
+            tick.apply();
+        } else {
+            record(context, false, tick);
+        }
+    }
+
+    public long nextTick() {
+        return backlog == null ? Long.MAX_VALUE : lastPingNanos + TTL_NANOS;
+    }
+
+    /** The changes before an exception stay, as those of a script do. After any other failure, the node replaces its state machine. */
+    private void record(WriteContext context, boolean isAtomic, Change change) throws IOException {
+        ReplicationEffects effects = database.effects();
+        effects.begin();
+        try {
+            change.apply();
+        } catch (RuntimeException e) {
+            write(context, effects.end(), isAtomic);
+            throw e;
+        }
+        write(context, effects.end(), isAtomic);
+    }
+
+    private void write(WriteContext context, List<ReplicationEffects.Effect> effects, boolean isAtomic) {
+        if (!effects.isEmpty() && backlog != null) {
+            renewIdInNewTerm(context, backlog);
+            encoder.write(effects, isAtomic);
+            effects.clear();
+        }
+    }
+
+    private void append(ByteBuffer bytes) {
+        ReplicatedSettings settings = database.settings();
+        int shares = Math.max(1, settings.shard().count());
+        long limit = settings.heapSize() == 0 ? backlogBytes : settings.heapSize() / HEAP_DIVISOR;
+        Objects.requireNonNull(backlog).append(bytes, Math.min(backlogBytes, limit) / shares, limit / shares);
+    }
+
+    private void renewIdInNewTerm(WriteContext context, ReplicationBacklog current) {
+        if (id.isEmpty() || context.term() != term) {
+            List<EarlierId> kept = new ArrayList<>(earlierIds);
+            if (!id.isEmpty()) {
+                kept.add(new EarlierId(id, current.end()));
+            }
+            earlierIds = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_EARLIER_IDS), kept.size()));
+            term = context.term();
+            id = String.format(Locale.ROOT, "%016x%016x%08x", context.random().nextLong(), context.nanos(), (int) term);
+        }
+    }
+
+    /** Starts the stream if there is none, and tells the followers that they have all writes up to now. */
+    void ping(WriteContext context) {
+        if (backlog == null) {
+            backlog = new ReplicationBacklog(0);
+        } else if (context.nanos() - lastPingNanos < MIN_PING_INTERVAL_NANOS) {
+            return;
+        }
+        lastPingNanos = context.nanos();
+        renewIdInNewTerm(context, backlog);
+        encoder.write(List.of(new ReplicationEffects.Effect(0, Command.of("PING", ExpiryIndex.now(context)))), false);
+    }
+
+    void stop() {
+        backlog = null;
+        id = "";
+        earlierIds = List.of();
+    }
+
+    /** Thread-safe. */
+    String id() {
+        return id;
+    }
+
+    List<EarlierId> earlierIds() {
+        return earlierIds;
+    }
+
+    @Nullable
+    ReplicationBacklog backlog() {
+        return backlog;
+    }
+
+    /** Whether the stream up to an offset is the one that a follower has received under a replication ID. */
+    boolean continues(String followed, long offset) {
+        return followed.equals(id)
+                || earlierIds.stream().anyMatch(each -> each.id().equals(followed) && offset <= each.end());
+    }
+
+    long backlogBytes() {
+        return backlogBytes;
+    }
+
+    void setBacklogBytes(long bytes) {
+        backlogBytes = bytes;
+    }
+
+    /** Whether a snapshot needs no {@link #capture}. */
+    boolean isDefault() {
+        return backlog == null && backlogBytes == DEFAULT_BACKLOG_BYTES;
+    }
+
+    Snapshot capture() {
+        long size = backlogBytes;
+        String capturedId = id;
+        List<EarlierId> ids = earlierIds;
+        long capturedTerm = term;
+        long lastPing = lastPingNanos;
+        ReplicationBacklog.Captured bytes = backlog == null ? null : backlog.capture();
+        return out -> {
+            out.writeLong(size);
+            out.writeUTF(capturedId);
+            if (bytes != null) {
+                out.writeLong(capturedTerm);
+                out.writeLong(lastPing);
+                out.writeInt(ids.size());
+                for (EarlierId each : ids) {
+                    out.writeUTF(each.id());
+                    out.writeLong(each.end());
+                }
+                bytes.write(out);
+            }
+        };
+    }
+
+    void restore(DataInput in) throws IOException {
+        backlogBytes = in.readLong();
+        id = in.readUTF();
+        if (!id.isEmpty()) {
+            term = in.readLong();
+            lastPingNanos = in.readLong();
+            List<EarlierId> ids = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                ids.add(new EarlierId(in.readUTF(), in.readLong()));
+            }
+            earlierIds = List.copyOf(ids);
+            backlog = ReplicationBacklog.read(in);
+        }
+    }
+}

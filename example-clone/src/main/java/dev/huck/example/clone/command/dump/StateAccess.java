@@ -1,0 +1,69 @@
+package dev.huck.example.clone.command.dump;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Result;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Lets a connection's own thread run a function on the state machine's thread, as a linearizable read. */
+final class StateAccess {
+    /** The read is in no command table, and is accepted only with the ID of a pending call. */
+    private static final String COMMAND = "sync-capture";
+
+    /** Static because a node replaces its state machine when it installs a snapshot. */
+    private static final Map<String, Consumer<RdbSyncCommand>> PENDING = new ConcurrentHashMap<>();
+
+    private StateAccess() {}
+
+    /**
+     * Blocks until the function has run, which it does exactly once unless this method throws.
+     *
+     * @throws CommandException if the replica can't read now
+     */
+    static <T> T call(Node replica, Function<RdbSyncCommand, T> function) {
+        String id = UUID.randomUUID().toString();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        PENDING.put(id, state -> result.completeAsync(() -> function.apply(state), Runnable::run));
+        Result reply = send(replica, Command.of(COMMAND, id));
+        if (PENDING.remove(id) != null) {
+            throw new CommandException(
+                    reply instanceof Result.Error error ? error.message() : "ERR the read has not run");
+        }
+        return result.join();
+    }
+
+    static Result send(Node replica, Command command) {
+        try (Client client = replica.client()) {
+            return client.send(command).toCompletableFuture().join();
+        } catch (HuckException | CompletionException e) {
+            return new Result.Error("CLUSTERDOWN the replica has stopped");
+        }
+    }
+
+    /** Handles the read. Returns false for any other command. */
+    static boolean route(Applier applier, Command command, RdbSyncCommand state) {
+        if (!command.name().equals(COMMAND) || command.count() != 1 || !PENDING.containsKey(command.string(0))) {
+            return false;
+        }
+        applier.readHere(
+                (context, same, reply) -> {
+                    Consumer<RdbSyncCommand> call = PENDING.remove(same.string(0));
+                    if (call != null) {
+                        call.accept(state);
+                    }
+                    reply.ok();
+                },
+                command);
+        return true;
+    }
+}

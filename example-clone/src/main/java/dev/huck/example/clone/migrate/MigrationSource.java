@@ -1,0 +1,77 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.raft.api.CommandTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code follow} copies: a Redis, a Redis Cluster, or a Huck cluster. Each part of its keys has a replication stream. */
+interface MigrationSource {
+    /** The replication stream of a Redis server, or of a group of a Huck cluster. */
+    interface SourceStream {
+        /** Returns the server to ask after a number of attempts that have failed. */
+        ServerEndpoint server(int failures);
+
+        /** Returns the group of a Huck cluster; null for Redis. */
+        @Nullable
+        String group();
+
+        StreamEnd end() throws InterruptedException;
+    }
+
+    /** The current end of a stream. */
+    interface StreamEnd {
+        /** Returns the replication offset: the number of command bytes that the source has produced for its replicas. */
+        long offset();
+
+        /** Whether the stream has passed through the position. */
+        boolean sharesHistoryWith(RedisReplicationPosition position);
+    }
+
+    /** Returns the streams in the order of their slots. */
+    List<? extends SourceStream> streams();
+
+    /** Describes the assignment of slots to several streams; empty for one stream. */
+    String layout();
+
+    /** Returns the databases other than 0 that have keys, such as {@code db1}. */
+    List<String> otherDatabases() throws InterruptedException;
+
+    /** Returns the splitter for one stream's commands. */
+    CommandSplitter splitter(int stream, Supplier<CommandTable> commands, int shards, String advice);
+
+    /** Checks the target before the copy begins or resumes, and reports what the copy will lack. */
+    default void compareWith(MigrationTargetClient target, MigrationProgressPrinter printer)
+            throws InterruptedException {}
+
+    /** Called regularly during the copy. Throws if the streams no longer cover all keys. */
+    default void watch() {}
+
+    /** Like {@link #watch}, but also throws if it can't tell. */
+    default void requireUnchanged() {}
+
+    /** Checks that the first stream, from which the functions are copied, has all of them. */
+    void requireSameFunctions() throws InterruptedException;
+
+    SourceFence fence();
+
+    default List<StreamEnd> ends() throws InterruptedException {
+        List<StreamEnd> ends = new ArrayList<>();
+        for (SourceStream stream : streams()) {
+            ends.add(stream.end());
+        }
+        return ends;
+    }
+
+    /** Refuses a position that belongs to another assignment of slots. */
+    default void requireLayoutOf(MigrationPosition position) {
+        if (!position.layout().equals(layout())
+                || position.sources().size() != streams().size()) {
+            throw new MigrationException(
+                    MigrationException.DATA_CONFLICT,
+                    "the cluster has a copy of another Redis, or the source has moved slots since the copy began: run follow"
+                            + " with --replace to copy everything again");
+        }
+    }
+}
