@@ -415,11 +415,11 @@ run_server() {
 
   # -UsePerfData: the JVM's statistics file can stall every thread when its disk does.
   # Xlog: the JVM's own warnings go to standard error, not into standard output.
-  read -r -a flags <<<"${HUCK_JVM:--XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr}"
+  read -r -a flags <<<"-XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr ${HUCK_JVM:-}"
   choose_heap_flags
   flags=(${heap[@]+"${heap[@]}"} "${flags[@]}")
 
-  # These apply whatever HUCK_JVM says. A node that freezes for too long loses its leadership, and allocating a command of hundreds
+  # A node that freezes for too long loses its leadership, and allocating a command of hundreds
   # of megabytes may take a second.
   # PretenureSizeThreshold: SerialGC does not copy long commands from the young to the old generation.
   # GuaranteedSafepointInterval: the JVM does not stop all threads once a second, which would make them wait for an allocation. That
@@ -429,9 +429,15 @@ run_server() {
   #   methods, and compiles them again for seconds whenever clients send another kind of command.
   # Tier3DelayOn, Tier3DelayOff: a method that waits for the optimizing compiler runs without slow profiling.
   # leakDetection: Netty records no stack traces for a sample of its buffers.
-  flags=(-XX:PretenureSizeThreshold=8m -XX:FreqInlineSize=80 -XX:InlineSmallCode=700 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0
+  flags=(-XX:FreqInlineSize=80 -XX:InlineSmallCode=700 -XX:Tier3DelayOn=1 -XX:Tier3DelayOff=0
     -Dio.netty.leakDetection.level=disabled "${flags[@]}")
   version=$(java_version)
+  if ((version >= 17 && version <= 25)); then
+    flags=(-XX:PretenureSizeThreshold=8m "${flags[@]}")
+  else
+    # A Java that is newer than the tested ones, or of an unknown version, may have dropped any of the flags.
+    flags=(-XX:+IgnoreUnrecognizedVMOptions "${flags[@]}")
+  fi
   if ((version >= 17 && version < 25)); then
     flags=(-XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:AsyncDeflationInterval=5000 "${flags[@]}")
   fi

@@ -348,7 +348,7 @@ class LauncherScriptTest {
     }
 
     @Test
-    void huckJvmVariableReplacesDefaultJvmFlags() throws Exception {
+    void huckJvmVariableFollowsTheDefaultJvmFlags() throws Exception {
         ScriptResult run = run(
                 folder,
                 List.of(
@@ -358,8 +358,21 @@ class LauncherScriptTest {
         List<String> lines = run.out.lines().toList();
         int given = lines.indexOf("-Xmx1g");
         assertEquals("-XX:+UseG1GC", lines.get(given + 1));
-        assertTrue(lines.indexOf("-XX:PretenureSizeThreshold=8m") < given, "the last of two flags counts");
-        assertFalse(run.out.contains("UsePerfData"), run.out);
+        assertTrue(lines.subList(0, given).contains("-XX:-UsePerfData"), "the last of two flags counts");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17.0.15, true", "25, true", "27, false"})
+    void untestedJavaMayLackFlags(String version, boolean isTested) throws Exception {
+        String out = run(
+                        folder,
+                        List.of(
+                                "env",
+                                "JAVA_HOME=" + jdk(version),
+                                root.resolve("bin/clone").toString()))
+                .out;
+        assertEquals(isTested, out.contains("PretenureSizeThreshold"), out);
+        assertEquals(!isTested, out.contains("+IgnoreUnrecognizedVMOptions"), out);
     }
 
     @ParameterizedTest
