@@ -208,6 +208,27 @@ class HuckMigrationIT {
     }
 
     @Test
+    void switchRefusesASourceThatIsAStandbyOrHasMovedElsewhere() throws Exception {
+        try (ClusterProcesses source = start(Engine.HUCK, 1, 0);
+                ClusterProcesses middle = start(Engine.HUCK, 1, 0);
+                ClusterProcesses last = start(Engine.HUCK, 1, 0);
+                BackgroundProgram toLast = run(last, "follow", first(middle).address())) {
+            toLast.awaitText("up to date");
+            try (BackgroundProgram toMiddle =
+                    run(middle, "follow", first(source).address())) {
+                toMiddle.awaitText("up to date");
+                run(last, "follow", first(middle).address(), "--switch").assertExits(1, "itself a standby");
+            }
+            Await.until("the lag of the middle cluster", () -> lagMillis(last) > 3_000);
+            first(source).ask("REPLICATION", "FENCE", first(last).address());
+            first(middle).ask("CONFIG", "SET", "maxmemory", "1gb", "maxmemory-policy", "allkeys-lru");
+            String output =
+                    run(middle, "follow", first(source).address(), "--switch").assertExits(1, "already moved to");
+            assertTrue(output.contains("evicts keys"), output);
+        }
+    }
+
+    @Test
     void distantStandbyCatchesUpAfterAnOutageAndHasAPrefixOfEachShardWhenPromoted() throws Exception {
         try (ClusterProcesses source = start(Engine.HUCK, 1, 3);
                 ClusterProcesses standby = start(Engine.HUCK, 1, 3);

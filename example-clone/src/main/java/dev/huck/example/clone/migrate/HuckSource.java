@@ -35,7 +35,7 @@ final class HuckSource implements MigrationSource {
     private final List<GroupStream> streams;
 
     /** The reply to {@code REPLICATION STATUS}. */
-    private record Status(String id, long offset, Map<String, Long> endsOfEarlierIds, String movedTo)
+    private record Status(String id, long offset, Map<String, Long> endsOfEarlierIds, String movedTo, boolean isStandby)
             implements StreamEnd {
         static Status of(MigrationTargetClient group) throws InterruptedException {
             List<Result> map = ((Result.Array) group.retry(() -> group.call("REPLICATION", "STATUS"))).elements();
@@ -48,7 +48,8 @@ final class HuckSource implements MigrationSource {
                     map.get(1).asString(),
                     map.get(3).asLong(),
                     earlier,
-                    map.get(7).asString());
+                    map.get(7).asString(),
+                    map.get(9).asLong() != 0);
         }
 
         @Override
@@ -83,13 +84,26 @@ final class HuckSource implements MigrationSource {
 
     private final class Fence implements SourceFence {
         @Override
-        public boolean inspect(MigrationProgressPrinter printer) throws InterruptedException {
+        public boolean inspect(MigrationTargetClient target, MigrationProgressPrinter printer)
+                throws InterruptedException {
+            List<String> nodes =
+                    target.knownNodes().stream().map(ServerEndpoint::toString).toList();
+            boolean isSet = false;
             for (MigrationTargetClient group : groups) {
-                if (!Status.of(group).movedTo().isEmpty()) {
-                    return true;
+                Status status = Status.of(group);
+                if (status.isStandby()) {
+                    throw new MigrationException(
+                            HuckSource.this
+                                    + " is itself a standby, so writes can't be stopped there: switch over to it first, or promote it");
+                } else if (!status.movedTo().isEmpty()
+                        && Stream.of(status.movedTo().split(",", -1)).noneMatch(nodes::contains)) {
+                    throw new MigrationException(
+                            "the data of " + HuckSource.this + " has already moved to " + status.movedTo()
+                                    + ", whose later writes this cluster lacks: follow that cluster with --replace. To let this cluster accept writes anyway, use --finish");
                 }
+                isSet |= !status.movedTo().isEmpty();
             }
-            return false;
+            return isSet;
         }
 
         @Override

@@ -71,7 +71,8 @@ final class LiveRedisImporter {
         try {
             run.copy(tasks, this::acknowledge, this::reportCopying);
         } catch (MigrationException e) {
-            String locked = "\nThe cluster refuses writes until you switch over or send it IMPORT END.";
+            String locked =
+                    "\nThe cluster refuses writes until a later follow is up to date and you switch over, or until you send it IMPORT END.";
             throw run.mayHaveBegun() ? new MigrationException(e.exitCode, e.getMessage() + locked) : e;
         }
         if (!hasAllDumps) {
@@ -109,9 +110,9 @@ final class LiveRedisImporter {
                 if (!ends.get(master).sharesHistoryWith(found.sources().get(master))) {
                     throw new MigrationException(
                             MigrationException.DATA_CONFLICT,
-                            "the cluster has a copy of another Redis than "
+                            "the cluster has a copy of another source than "
                                     + source.streams().get(master) + ", or has writes"
-                                    + " that this Redis lost in a restart or failover: add --replace to delete the copy, or"
+                                    + " that this source lost in a restart, failover or restore: add --replace to delete the copy, or"
                                     + " keep the copy with the command IMPORT END");
                 }
             }

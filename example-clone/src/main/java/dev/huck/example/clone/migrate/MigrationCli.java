@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,7 @@ public final class MigrationCli {
             DumpExporter.export(cluster.withShards(), Path.of(names[0]), printer);
             return;
         } else if (program.equals("promote")) {
+            warnOfEviction(cluster, printer);
             StandbyPromotion.promote(cluster.withShards(), printer);
             return;
         } else if (!follows) {
@@ -114,12 +116,22 @@ public final class MigrationCli {
                                 ServerEndpoint.parse(url, REDIS_PORT, secret("FROM"), certificates(given, "--from")))
                         .toList(),
                 printer);
+        warnOfEviction(cluster, printer);
         if (modes.contains("--switch")) {
             new MigrationSwitchover(source, cluster.withShards(), printer).run();
         } else if (modes.contains("--finish")) {
             new MigrationSwitchover(source, cluster.withShards(), printer).finish();
         } else {
             new LiveRedisImporter(source, existingData, cluster.withShards(), commands, printer).run();
+        }
+    }
+
+    private static void warnOfEviction(MigrationTargetClient cluster, MigrationProgressPrinter printer)
+            throws InterruptedException {
+        Map<String, String> info = cluster.info("memory");
+        if (!info.getOrDefault("maxmemory", "0").equals("0") && !"noeviction".equals(info.get("maxmemory_policy"))) {
+            printer.warn(
+                    "the cluster evicts keys above its own maxmemory, so the copy may lack keys; see evicted_keys in its INFO. Leave maxmemory at 0 while it follows");
         }
     }
 

@@ -70,7 +70,7 @@ interface MigrationSource {
                 || position.sources().size() != streams().size()) {
             throw new MigrationException(
                     MigrationException.DATA_CONFLICT,
-                    "the cluster has a copy of another Redis, or the source has moved slots since the copy began: run follow"
+                    "the cluster has a copy of another source, or the source has moved slots since the copy began: run follow"
                             + " with --replace to copy everything again");
         }
     }

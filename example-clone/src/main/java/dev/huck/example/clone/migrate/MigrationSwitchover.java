@@ -37,7 +37,7 @@ final class MigrationSwitchover {
         if (problem.isPresent()) {
             throw new MigrationException(problem.get());
         }
-        if (fence.inspect(printer)) {
+        if (fence.inspect(groups.get(0), printer)) {
             resume();
         } else {
             stopAndEnd();
@@ -95,7 +95,7 @@ final class MigrationSwitchover {
                     e.getMessage() + ". An earlier --switch has stopped writes at " + source + ": " + advice());
         }
         throw new MigrationException(
-                "the cluster follows no Redis, and an earlier --switch has stopped writes at " + source
+                "the cluster follows no source, and an earlier --switch has stopped writes at " + source
                         + ". If that switch was to this cluster, it is complete: point the application to the cluster");
     }
 
@@ -135,7 +135,7 @@ final class MigrationSwitchover {
         MigrationPosition position = status.position();
         if (!status.isImporting()) {
             throw new MigrationException(
-                    "the cluster follows no Redis: run follow first, without --switch or --finish");
+                    "the cluster follows no source: run follow first, without --switch or --finish");
         } else if (!status.failure().isEmpty()) {
             throw new MigrationException(status.failure() + "; run follow again with --replace");
         } else if (position == null) {
@@ -147,7 +147,7 @@ final class MigrationSwitchover {
         for (int master = 0; master < ends.size(); master++) {
             RedisReplicationPosition reached = position.sources().get(master);
             if (!ends.get(master).sharesHistoryWith(reached)) {
-                throw new MigrationException("the cluster follows another Redis than "
+                throw new MigrationException("the cluster follows another source than "
                         + source.streams().get(master) + ", or the source has restarted");
             }
             behind += Math.max(0, ends.get(master).offset() - reached.offset());

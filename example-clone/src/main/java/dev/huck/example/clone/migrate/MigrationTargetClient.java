@@ -12,11 +12,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,12 +80,7 @@ final class MigrationTargetClient {
     List<MigrationTargetClient> withShards() throws InterruptedException {
         // A user without the permission for INFO can still use a cluster without shards; one with shards refuses that
         // user.
-        Result info = retry(() -> {
-            Result reply = connection().call("INFO", "cluster");
-            return reply instanceof Result.Error error && error.message().startsWith("NOPERM") ? reply : checked(reply);
-        });
-        Matcher shards = Pattern.compile("(?m)^shards:(\\d+)").matcher(info.isError() ? "" : info.asString());
-        int count = shards.find() ? Integer.parseInt(shards.group(1)) : 0;
+        int count = Integer.parseInt(info("cluster").getOrDefault("shards", "0"));
         List<MigrationTargetClient> clients = new ArrayList<>(List.of(this));
         for (int shard = 0; shard < count; shard++) {
             MigrationTargetClient client = new MigrationTargetClient(nodes, "shard-" + shard, report);
@@ -94,6 +88,16 @@ final class MigrationTargetClient {
             clients.add(client);
         }
         return clients;
+    }
+
+    /** Returns the fields of a section of {@code INFO}; none if the user lacks the permission. */
+    Map<String, String> info(String section) throws InterruptedException {
+        return retry(() -> {
+            Result reply = connection().call("INFO", section);
+            return reply instanceof Result.Error error && error.message().startsWith("NOPERM")
+                    ? Map.<String, String>of()
+                    : SourceRedis.fields(checked(reply));
+        });
     }
 
     String group() {

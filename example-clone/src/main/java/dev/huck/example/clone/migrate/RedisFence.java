@@ -61,7 +61,7 @@ final class RedisFence implements SourceFence {
     }
 
     @Override
-    public boolean inspect(MigrationProgressPrinter printer) {
+    public boolean inspect(MigrationTargetClient target, MigrationProgressPrinter printer) {
         for (SourceRedis server : servers) {
             fences.add(new Fence(server, setting(server)));
             int otherReplicas = server.end().replicas() - 1;

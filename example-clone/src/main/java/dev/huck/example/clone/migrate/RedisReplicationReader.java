@@ -7,6 +7,7 @@ import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
             } catch (RdbException e) {
                 throw new MigrationException(source + " can't be followed: " + e.getMessage());
             } catch (IOException e) {
+                failures += next.hasStreamed() && e instanceof SocketTimeoutException ? 1 : 0;
                 onConnectionLost(MigrationException.reason(e));
             } catch (AssertionError e) {
                 // The library's error message is not shown, because it may contain a hash of the password.

@@ -10,7 +10,7 @@ interface SourceFence {
     }
 
     /** Inspects the source, before any other method but {@link #problem}. Returns whether an earlier attempt has set the fence. */
-    boolean inspect(MigrationProgressPrinter printer) throws InterruptedException;
+    boolean inspect(MigrationTargetClient target, MigrationProgressPrinter printer) throws InterruptedException;
 
     /** @param target the address of the cluster that gets the data */
     void set(String target) throws InterruptedException;

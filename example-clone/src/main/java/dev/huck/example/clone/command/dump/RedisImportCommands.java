@@ -147,6 +147,11 @@ public final class RedisImportCommands {
         movedTo = place;
     }
 
+    /** See {@link RedisImportProgress#sourceMillis}. */
+    long sourceMillis() {
+        return progress.sourceMillis();
+    }
+
     /** Returns how old the newest moment is up to which this group has all writes of a followed Huck cluster. */
     public OptionalLong lagMillis() {
         long upTo = progress.sourceMillis();

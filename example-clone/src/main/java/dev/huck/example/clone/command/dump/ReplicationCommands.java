@@ -71,9 +71,11 @@ public final class ReplicationCommands {
                         .help(
                                 "Sets how much of the replication stream is kept for a follower that has to continue.",
                                 "size"));
-        table.write(PING, arity(0), since5((context, command) -> stream.ping(context)), spec -> spec.flags(
-                        "internal", "admin")
-                .help("Keeps the replication stream going; not for clients."));
+        table.write(
+                PING,
+                arity(0),
+                since5((context, command) -> stream.ping(context, imports.sourceMillis())),
+                spec -> spec.flags("internal", "admin").help("Keeps the replication stream going; not for clients."));
         table.write(STOP, arity(0), since5((context, command) -> stream.stop()), spec -> spec.flags("internal", "admin")
                 .help("Ends the replication stream of a restored backup; not for clients."));
     }
@@ -141,6 +143,7 @@ public final class ReplicationCommands {
                         .map(each -> List.of(each.id(), each.end()))
                         .toList());
         fields.put("moved-to", imports.movedTo());
+        fields.put("is-standby", imports.isActive() ? 1 : 0);
         fields.put("backlog-size", stream.backlogBytes());
         reply.value(fields);
     }

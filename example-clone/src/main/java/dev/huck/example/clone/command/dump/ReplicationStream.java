@@ -127,8 +127,12 @@ public final class ReplicationStream {
         }
     }
 
-    /** Starts the stream if there is none, and tells the followers that they have all writes up to now. */
-    void ping(WriteContext context) {
+    /**
+     * Starts the stream if there is none, and tells the followers up to when they have all writes.
+     *
+     * @param sourceMillis up to when a standby has the writes of its own source; 0 for any other cluster
+     */
+    void ping(WriteContext context, long sourceMillis) {
         if (backlog == null) {
             backlog = new ReplicationBacklog(0);
         } else if (context.nanos() - lastPingNanos < MIN_PING_INTERVAL_NANOS) {
@@ -136,7 +140,10 @@ public final class ReplicationStream {
         }
         lastPingNanos = context.nanos();
         renewIdInNewTerm(context, backlog);
-        encoder.write(List.of(new ReplicationEffects.Effect(0, Command.of("PING", ExpiryIndex.now(context)))), false);
+        encoder.write(
+                List.of(new ReplicationEffects.Effect(
+                        0, Command.of("PING", sourceMillis == 0 ? ExpiryIndex.now(context) : sourceMillis))),
+                false);
     }
 
     void stop() {
