@@ -95,6 +95,9 @@ final class StatusAfterFaultCheck {
                 cluster.groups().count(isReadable ? "status after a fault: available" : "status after a fault: outage");
                 continue;
             }
+            if (isReadable ? reachesNoMajority(health, group) : isRemoved(asked, group)) {
+                continue;
+            }
             Difference before = differences.get(group.name());
             long since = before != null
                             && before.isReadable() == isReadable
@@ -111,6 +114,26 @@ final class StatusAfterFaultCheck {
             }
         }
         differences = current;
+    }
+
+    /** In a partial partition, such a node reports an outage although it can read through the leader. */
+    private static boolean reachesNoMajority(ClusterHealth health, ClusterHealth.GroupHealth group) {
+        long reached = health.nodes().stream()
+                .filter(node -> node.isUp() && group.voters().contains(node.id()))
+                .count();
+        return 2 * reached <= group.voters().size();
+    }
+
+    /** A removed node may never learn of its removal, and can't read from a group that is available to the members. */
+    private boolean isRemoved(StatusObserver asked, ClusterHealth.GroupHealth group) {
+        long storeId = asked.node.status().storeId();
+        return group.name().equals(Groups.DEFAULT)
+                && cluster.hosts().stream()
+                        .filter(host -> group.leader().equals(Optional.of(host.nodeId())))
+                        .map(StatusObserver::on)
+                        .anyMatch(leader -> leader != null
+                                && leader.node.status().members().stream()
+                                        .noneMatch(member -> member.storeId() == storeId));
     }
 
     /** A redirect or a removed node leaves the read to another node, and a group may have been dropped meanwhile. */
