@@ -1,7 +1,6 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.raft.api.CommandTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +56,7 @@ interface MigrationSource {
     SourceFence fence();
 
     default List<StreamEnd> ends() throws InterruptedException {
-        List<StreamEnd> ends = new ArrayList<>();
-        for (SourceStream stream : streams()) {
-            ends.add(stream.end());
-        }
-        return ends;
+        return Parallel.<SourceStream, StreamEnd>map(streams(), SourceStream::end);
     }
 
     /** Refuses a position that belongs to another assignment of slots. */

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.migrate;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * {@code bin/clone follow --switch}: stops writes at the source, waits until the cluster has the last write, and opens
@@ -11,6 +11,8 @@ import java.util.Optional;
  */
 final class MigrationSwitchover {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
+
+    private static final long POLL_INTERVAL_MILLIS = 10;
 
     private final MigrationSource source;
     private final List<MigrationTargetClient> groups;
@@ -114,24 +116,25 @@ final class MigrationSwitchover {
         source.requireSameFunctions();
         List<MigrationSource.StreamEnd> ends = source.ends();
         long start = System.nanoTime();
-        List<RedisImportStatus> statuses = new ArrayList<>();
-        while (statuses.size() < groups.size()) {
-            RedisImportStatus status = RedisImportStatus.of(groups.get(statuses.size()));
-            long behind = bytesBehind(status, ends);
+        while (true) {
+            List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
+            long behind = 0;
+            for (RedisImportStatus status : statuses) {
+                behind = Math.max(behind, bytesBehind(status, ends));
+            }
             if (behind == 0) {
-                statuses.add(status);
+                source.requireUnchanged(); // A replica that was promoted meanwhile accepts writes.
+                return statuses;
             } else if (System.nanoTime() - start > CATCH_UP_TIMEOUT.toNanos()) {
                 throw new MigrationException("the cluster is still " + MigrationProgressPrinter.count(behind, "byte")
                         + " behind: follow has to be running, and up to date");
-            } else {
-                Thread.sleep(2);
             }
+            Thread.sleep(POLL_INTERVAL_MILLIS);
         }
-        source.requireUnchanged(); // A replica that was promoted meanwhile accepts writes.
-        return statuses;
     }
 
-    private long bytesBehind(RedisImportStatus status, List<MigrationSource.StreamEnd> ends) {
+    private long bytesBehind(RedisImportStatus status, List<MigrationSource.StreamEnd> ends)
+            throws InterruptedException {
         MigrationPosition position = status.position();
         if (!status.isImporting()) {
             throw new MigrationException(
@@ -146,7 +149,9 @@ final class MigrationSwitchover {
         long behind = 0;
         for (int master = 0; master < ends.size(); master++) {
             RedisReplicationPosition reached = position.sources().get(master);
-            if (!ends.get(master).sharesHistoryWith(reached)) {
+            // A Huck source that has changed its leader meanwhile has a newer replication ID.
+            if (!ends.get(master).sharesHistoryWith(reached)
+                    && !source.streams().get(master).end().sharesHistoryWith(reached)) {
                 throw new MigrationException("the cluster follows another source than "
                         + source.streams().get(master) + ", or the source has restarted");
             }
@@ -157,13 +162,17 @@ final class MigrationSwitchover {
 
     /** Opens the groups. The default group is first, so that no shard accepts writes while {@code IMPORT STATUS} names a run. */
     static void end(List<MigrationTargetClient> groups, List<RedisImportStatus> statuses) throws InterruptedException {
-        for (int i = 0; i < groups.size(); i++) {
-            MigrationTargetClient group = groups.get(i);
-            RedisImportStatus status = statuses.get(i);
-            if (status.isImporting()) {
-                group.retry(() -> group.call("IMPORT", "END", status.run()));
-            }
+        end(groups.get(0), statuses.get(0));
+        Parallel.<Integer, Boolean>map(
+                IntStream.range(1, groups.size()).boxed().toList(), i -> end(groups.get(i), statuses.get(i)));
+    }
+
+    /** Returns false if the group was open already. */
+    private static boolean end(MigrationTargetClient group, RedisImportStatus status) throws InterruptedException {
+        if (status.isImporting()) {
+            group.retry(() -> group.call("IMPORT", "END", status.run()));
         }
+        return status.isImporting();
     }
 
     /** Completes a switchover that has opened the default group but not all shards. Returns false if there is none. */

@@ -2,7 +2,6 @@ package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Result;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +37,7 @@ record RedisImportStatus(
 
     /** Returns the status of each group. */
     static List<RedisImportStatus> of(List<MigrationTargetClient> groups) throws InterruptedException {
-        List<RedisImportStatus> all = new ArrayList<>();
-        for (MigrationTargetClient group : groups) {
-            all.add(of(group));
-        }
-        return all;
+        return Parallel.<MigrationTargetClient, RedisImportStatus>map(groups, RedisImportStatus::of);
     }
 
     static RedisImportStatus of(MigrationTargetClient group) throws InterruptedException {
