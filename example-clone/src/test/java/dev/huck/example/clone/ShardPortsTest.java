@@ -75,7 +75,8 @@ class ShardPortsTest {
         int next = (old + 1) % 3;
         nodes.transfer(1, next);
         assertTrue(epoch(stale) > epoch);
-        assertContains(stale.call("GET", "c"), "MOVED 7365 127.0.0.1:" + nodes.port(next, 1));
+        Await.until("MOVED", () -> String.valueOf(stale.call("GET", "c"))
+                .contains("MOVED 7365 127.0.0.1:" + nodes.port(next, 1)));
         assertContains(stale.call("HELLO"), "mode, cluster, role, replica");
         assertContains(stale.call("INFO", "replication"), "master_port:" + nodes.port(next, 1));
         assertContains(
@@ -259,6 +260,14 @@ class ShardPortsTest {
             String reply = String.valueOf(reader.receive());
             assertTrue(reply.contains("2-1") && !reply.contains("1-1"), reply);
         }
+        place("n0", "n1", "n2");
+    }
+
+    @Test
+    void clientIsNotYetSentToAReplicaThatHasJustMoved() throws Exception {
+        place("n0", "n1", "n3");
+        nodes.transfer(2, 3);
+        assertEquals("[OK]", pipeline(nodes.connect(0, 2), "SET a 1"));
         place("n0", "n1", "n2");
     }
 

@@ -65,6 +65,9 @@ final class ShardedClusterClients {
     private static final String SCRIPT = "return redis.call('INCR', KEYS[1]) + redis.call('INCR', KEYS[2])";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final String EXPIRE_ONCE =
+            "if redis.call('SETNX', KEYS[2], 1) == 1 then redis.call('SET', KEYS[1], 1, 'PX', 10) end";
+
     private ShardedClusterClients() {}
 
     /** The clients that need a port for each shard. An error that contains {@link #WRONG} stands for a wrong result. */
@@ -263,7 +266,15 @@ final class ShardedClusterClients {
                 number -> {
                     for (int attempt = 0; attempt < 3; attempt++) {
                         String name = key + "-expiring-" + number + "-" + attempt;
-                        client.getBucket(name).set("value", Duration.ofMillis(10));
+                        // Redisson closes its connections to an old master, and repeats the commands that were in
+                        // flight.
+                        client.getScript()
+                                .eval(
+                                        name,
+                                        RScript.Mode.READ_WRITE,
+                                        EXPIRE_ONCE,
+                                        RScript.ReturnType.VALUE,
+                                        List.of(name, "{" + name + "}set"));
                         for (String event = events.poll(5, TimeUnit.SECONDS);
                                 event != null;
                                 event = events.poll(5, TimeUnit.SECONDS)) {

@@ -46,6 +46,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     private final Groups groups = new ClusterGroups(this);
     private final AtomicLong version = new AtomicLong();
     private final GroupEventLog events = new GroupEventLog();
+    private final MovedReplicas movedReplicas = new MovedReplicas();
     private volatile @Nullable GroupNode node;
     private volatile @Nullable GroupRuntime runtime;
     private volatile @Nullable GroupMonitor monitor;
@@ -102,6 +103,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
 
     private void directoryChanged() {
         version.incrementAndGet();
+        GroupNode started = node;
+        if (started != null && started.options().clusterPort() != 0) {
+            movedReplicas.update(directory(), started.environment().nanoTime());
+        }
         GroupRuntime running = startRuntime();
         if (running != null) {
             running.supervisor.wake();
@@ -381,6 +386,12 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         }
         boolean hasShard = ClusterPorts.of(node().options()).arePerShard(shards);
         return new RedisClusterNode(cluster().id(), hasShard ? clusterPortIndex % shards : RedisClusterNode.LED_SHARDS);
+    }
+
+    @Override
+    public boolean isLeaderNew(GroupRecord shard) {
+        return movedReplicas.isRecent(
+                shard.id(), shard.leader().node(), node().environment().nanoTime());
     }
 
     @Override

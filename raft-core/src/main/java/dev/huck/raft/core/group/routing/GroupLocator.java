@@ -51,4 +51,9 @@ public interface GroupLocator {
 
     /** Runs a task after a delay. */
     void schedule(long delayNanos, Runnable task);
+
+    /** Whether a shard's leader has its replica since so recently that cluster clients may not know its port. */
+    default boolean isLeaderNew(GroupRecord shard) {
+        return false;
+    }
 }

@@ -137,6 +137,9 @@ public final class ShardRoutes {
                 || (group.leader().node().equals(node.member()) && (node.shard() == shard || !node.hasFixedShard()))) {
             return null;
         }
+        if (node.shard() == shard && locator.isLeaderNew(group)) {
+            return null;
+        }
         NodeStatus replica = locator.replicaStatus(group.name());
         ClusterPorts ports = directory.shards().portsOf(group.leader().node());
         return locator.cluster().members().stream()
