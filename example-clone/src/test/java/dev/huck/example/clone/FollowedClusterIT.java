@@ -276,7 +276,7 @@ class FollowedClusterIT {
     private static Set<String> contents(RespTestClient server) throws IOException {
         Object reply = server.call("EVAL_RO", CONTENTS, 0);
         Set<String> lines = new TreeSet<>();
-        (reply instanceof List<?> all ? all : List.of(server + ": " + reply))
+        (reply instanceof List<?> all ? all : List.of(System.identityHashCode(server) + ": " + reply))
                 .forEach(line -> lines.add(line.toString()));
         if (server.call("FUNCTION", "LIST", "WITHCODE") instanceof List<?> libraries) {
             libraries.forEach(library -> lines.add(((List<?>) library).get(7).toString()));

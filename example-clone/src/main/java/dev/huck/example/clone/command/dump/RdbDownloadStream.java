@@ -44,7 +44,7 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
     }
 
     void write(ByteBuffer bytes) throws IOException {
-        write(bytes.array(), bytes.position(), bytes.remaining());
+        write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
     }
 
     void enableKeepAlive() {
