@@ -210,7 +210,7 @@ final class AclCommands {
                     Consumer<Reply> respond =
                             result instanceof Result.Int count ? reply -> reply.integer(count.value()) : Reply::ok;
                     return new PeerApplyBarrier(client.context(), client.runner())
-                            .await()
+                            .pass()
                             .thenApply(passed -> respond);
                 });
     }

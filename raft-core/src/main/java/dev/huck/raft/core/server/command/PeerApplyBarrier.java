@@ -23,7 +23,7 @@ final class PeerApplyBarrier {
     }
 
     /** Returns a stage that never fails. */
-    CompletionStage<Void> await() {
+    CompletionStage<Void> pass() {
         runner.execute(() -> poll(runner.currentIndex()));
         return passed;
     }
