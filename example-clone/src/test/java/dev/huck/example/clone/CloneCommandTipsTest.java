@@ -18,6 +18,7 @@ class CloneCommandTipsTest {
         Map<String, CommandTips> declared = table.specs().stream()
                 .filter(spec -> spec.flags().stream().anyMatch(CommandTips::isTip))
                 .map(CommandSpec::name)
+                .filter(name -> !name.startsWith("replication|")) // These commands are newer than the tips.
                 .collect(Collectors.toMap(name -> name, table::tips));
         assertEquals(RedisCommandNames.TIPS, declared);
     }
