@@ -345,8 +345,10 @@ class RedisComparisonIT {
                 Command info = Command.of("COMMAND", "INFO", name.asString());
                 Result theirs = elements(redis.ask(info).result()).get(0);
                 // Known differences: Redis does not give the positions of SORT's other keys; MOVE needs memory in the
-                // clone, and a subscription does not count for maxmemory; WAIT and SINTERSTORE have other flags.
-                boolean changed = name.asString().matches("sort.*|move|[ps]?subscribe|wait|sinterstore");
+                // clone, and a subscription does not count for maxmemory; WAIT and SINTERSTORE have other flags;
+                // CLUSTER GETKEYSINSLOT is for administrators.
+                boolean changed =
+                        name.asString().matches("sort.*|move|[ps]?subscribe|wait|sinterstore|cluster.getkeysinslot");
                 if (!(theirs instanceof Result.Nil) && !changed) {
                     Result ours = elements(answer(client, info)).get(0);
                     if (description(theirs).equals(description(ours))) {

@@ -43,6 +43,7 @@ class MonitoringConfigTest {
         }
         assertTrue(used.size() > 3);
         used.removeAll(known);
+        used.remove("huck_standby_lag_seconds"); // The clone adds it, which FollowedClusterIT checks.
         assertEquals(Set.of(), used);
     }
 

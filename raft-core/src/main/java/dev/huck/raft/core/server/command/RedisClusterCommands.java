@@ -82,7 +82,7 @@ final class RedisClusterCommands {
                 ShardTopology::myId);
         for (String name : List.of("replicas", "slaves")) {
             table.add(
-                    CommandSpec.of("cluster|" + name, Arity.arity(2), "stale", "admin")
+                    CommandSpec.of("cluster|" + name, Arity.arity(2), "loading", "stale", "admin")
                             .help("Returns the replicas of a master.", "node-id"),
                     (client, command) -> answer(
                             client,

@@ -131,7 +131,7 @@ class AclRulesFuzzTest {
 
     private void assertRoundTrips(AclUser user, String what) throws AclRuleException, IOException {
         assertEquals(user, AclRuleParser.apply(AclUser.NEW, user.rules(), KnownCommandNames.ANY), what);
-        AclUserTable table = AclUserTable.EMPTY.set("u", List.of(), user.rules());
+        AclUserTable table = new AclUserTable(AclUserTable.EMPTY.set("u", List.of(), user.rules()).users());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         table.writeTo(new DataOutputStream(bytes));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
