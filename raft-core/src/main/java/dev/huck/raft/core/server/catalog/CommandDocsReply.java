@@ -30,18 +30,33 @@ public final class CommandDocsReply {
 
     /** Writes the documentation of the given commands; null elements stand for unknown commands and are skipped. */
     public static void write(Collection<? extends @Nullable CommandSpec> commands, CommandCatalog all, Reply reply) {
+        write(commands, all, reply, true);
+    }
+
+    private static void write(
+            Collection<? extends @Nullable CommandSpec> commands,
+            CommandCatalog all,
+            Reply reply,
+            boolean listsSubcommands) {
         List<? extends CommandSpec> known =
                 commands.stream().filter(Objects::nonNull).toList();
         reply.map(known.size());
         for (CommandSpec command : known) {
             reply.text(command.name());
-            new CommandDocsReply(command, reply).write(all);
+            new CommandDocsReply(command, reply).write(all, listsSubcommands);
         }
     }
 
-    private void write(CommandCatalog all) {
-        List<CommandSpec> subcommands = all.subcommands(spec);
-        List<CommandArgument> arguments = subcommands.isEmpty() ? spec.syntax() : List.of();
+    /** All subcommands are listed on one level, because a deeper one makes {@code redis-cli} write beyond its table. */
+    private static Stream<CommandSpec> descendants(CommandSpec spec, CommandCatalog all) {
+        return all.subcommands(spec).stream()
+                .flatMap(child -> Stream.concat(Stream.of(child), descendants(child, all)));
+    }
+
+    private void write(CommandCatalog all, boolean listsSubcommands) {
+        List<CommandSpec> subcommands =
+                listsSubcommands ? descendants(spec, all).toList() : List.of();
+        List<CommandArgument> arguments = all.subcommands(spec).isEmpty() ? spec.syntax() : List.of();
         reply.map(3 + (arguments.isEmpty() ? 0 : 1) + (subcommands.isEmpty() ? 0 : 1));
         writeField("summary", spec.summary());
         writeField("since", SINCE);
@@ -51,7 +66,7 @@ public final class CommandDocsReply {
         }
         if (!subcommands.isEmpty()) {
             reply.text("subcommands");
-            write(subcommands, all, reply);
+            write(subcommands, all, reply, false);
         }
     }
 

@@ -131,7 +131,8 @@ class AclRulesFuzzTest {
 
     private void assertRoundTrips(AclUser user, String what) throws AclRuleException, IOException {
         assertEquals(user, AclRuleParser.apply(AclUser.NEW, user.rules(), KnownCommandNames.ANY), what);
-        AclUserTable table = new AclUserTable(AclUserTable.EMPTY.set("u", List.of(), user.rules()).users());
+        AclUserTable table = new AclUserTable(
+                AclUserTable.EMPTY.set("u", List.of(), user.rules()).users());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         table.writeTo(new DataOutputStream(bytes));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));

@@ -103,6 +103,8 @@ final class CommandIntrospectionCommandsTest {
     void docsOfACommandIncludeItsSubcommands() {
         String docs = client.send("COMMAND DOCS raft").received();
         assertTrue(docs.contains(" $group $raft $subcommands *"), docs);
+        assertEquals(
+                docs.indexOf("$subcommands"), docs.lastIndexOf("$subcommands"), "redis-cli has room for one level");
         assertTrue(
                 docs.contains(" $raft|replace *8 $summary $Replaces a member by a new voter. $since $1.0.0 $group"
                         + " $raft $arguments *3 *4 $name $member $type $string *4 $name $address $type $string *6 $name"
