@@ -147,7 +147,8 @@ class FollowedClusterIT {
                             .count());
             assertTrue(Files.readString(folder.resolve("redis.log")).contains("Successful partial resynchronization"));
             assertTrue(follow.output().contains("resuming from"), follow.output());
-            assertTrue(standby.node(0).measurements().stream().anyMatch(metric -> metric.name().equals("huck_standby_lag_seconds")));
+            assertTrue(standby.node(0).measurements().stream()
+                    .anyMatch(metric -> metric.name().equals("huck_standby_lag_seconds")));
             String stats = source.send("INFO", "stats").asString();
             assertFalse(stats.contains("expired_keys:0") || stats.contains("evicted_keys:0"), stats);
         }
