@@ -147,8 +147,10 @@ class FollowedClusterIT {
                             .count());
             assertTrue(Files.readString(folder.resolve("redis.log")).contains("Successful partial resynchronization"));
             assertTrue(follow.output().contains("resuming from"), follow.output());
-            assertTrue(standby.node(0).measurements().stream()
-                    .anyMatch(metric -> metric.name().equals("huck_standby_lag_seconds")));
+            Await.until(
+                    "the metric of the lag",
+                    () -> standby.node(0).machineMeasurements().toCompletableFuture().get().stream()
+                            .anyMatch(metric -> metric.name().equals("huck_standby_lag_seconds")));
             String stats = source.send("INFO", "stats").asString();
             assertFalse(stats.contains("expired_keys:0") || stats.contains("evicted_keys:0"), stats);
         }
