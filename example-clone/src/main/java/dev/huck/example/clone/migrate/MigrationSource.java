@@ -56,7 +56,7 @@ interface MigrationSource {
     SourceFence fence();
 
     default List<StreamEnd> ends() throws InterruptedException {
-        return Parallel.<SourceStream, StreamEnd>map(streams(), SourceStream::end);
+        return ParallelRequests.<SourceStream, StreamEnd>map(streams(), SourceStream::end);
     }
 
     /** Refuses a position that belongs to another assignment of slots. */

@@ -163,7 +163,7 @@ final class MigrationSwitchover {
     /** Opens the groups. The default group is first, so that no shard accepts writes while {@code IMPORT STATUS} names a run. */
     static void end(List<MigrationTargetClient> groups, List<RedisImportStatus> statuses) throws InterruptedException {
         end(groups.get(0), statuses.get(0));
-        Parallel.<Integer, Boolean>map(
+        ParallelRequests.<Integer, Boolean>map(
                 IntStream.range(1, groups.size()).boxed().toList(), i -> end(groups.get(i), statuses.get(i)));
     }
 

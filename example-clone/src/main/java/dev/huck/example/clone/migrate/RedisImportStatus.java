@@ -37,7 +37,7 @@ record RedisImportStatus(
 
     /** Returns the status of each group. */
     static List<RedisImportStatus> of(List<MigrationTargetClient> groups) throws InterruptedException {
-        return Parallel.<MigrationTargetClient, RedisImportStatus>map(groups, RedisImportStatus::of);
+        return ParallelRequests.<MigrationTargetClient, RedisImportStatus>map(groups, RedisImportStatus::of);
     }
 
     static RedisImportStatus of(MigrationTargetClient group) throws InterruptedException {

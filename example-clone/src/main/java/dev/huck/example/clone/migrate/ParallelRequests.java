@@ -10,14 +10,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Sends requests to several groups or servers at once, so that the pause of a switch does not grow with their number. */
-final class Parallel {
+final class ParallelRequests {
     private static final int MAX_THREADS = 64;
 
     interface Request<T, R> {
         R send(T target) throws InterruptedException;
     }
 
-    private Parallel() {}
+    private ParallelRequests() {}
 
     /** Returns the results in the order of the targets, or throws the first failure, once all requests have ended. */
     static <T, R> List<R> map(List<? extends T> targets, Request<T, R> request) throws InterruptedException {
