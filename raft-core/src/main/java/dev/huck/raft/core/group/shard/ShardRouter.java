@@ -150,7 +150,7 @@ public final class ShardRouter {
         }
     }
 
-    /** A command that waits for what comes after its arrival gets that position first, because it may have to be sent again. */
+    /** Resolves a position such as the {@code $} of {@code XREAD} first, so that a resent command misses no entry. */
     private void sendBlocking(GroupRoute route, RoutedCommand request, Command command, ResendableBlocking blocking) {
         Command query = blocking.positionQuery(command);
         if (query == null) {
