@@ -192,6 +192,10 @@ class ShardedClusterClientsIT {
                 // Redisson closes its connections to an old master, whatever is in flight.
                 List<String> errors = stats.errors.stream()
                         .filter(error -> !error.matches("(?s)Redis server response timeout.* ! R:.*"))
+                        // The removed node stops too, and redis-py then repeats the command at all masters, as it would
+                        // in Redis.
+                        .filter(error -> !(name.equals("remove")
+                                && error.matches(".*Library ('.*' already exists|not found).*")))
                         .toList();
                 expectations.add(() -> assertEquals(List.of(), errors, client + " at: " + name + " " + run.warnings()));
             }
