@@ -58,7 +58,9 @@ public final class Coordinator implements Machine, RecreationAware, UnescapedErr
                         spec -> spec.flags("admin")
                                 .help(
                                         "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config, and in a namespace that is created again."));
+        locks.acl().declare(table);
         commands = table.build();
+        locks.acl().setCommandTable(commands);
     }
 
     /** Starts a node of the coordination service. */
@@ -104,13 +106,17 @@ public final class Coordinator implements Machine, RecreationAware, UnescapedErr
             for (CoordinatorFeature feature : features) {
                 complete = feature.complete(applier.caller(), complete);
             }
+            // A completed command is routed again, and wrapped then.
+            complete = complete == command ? locks.acl().wrapWithUser(applier.caller(), command) : complete;
         }
         if (complete != command) {
             applier.replace(complete);
             return;
         }
         try {
-            commands.dispatch(applier, command);
+            if (!locks.acl().routeBlocking(applier, command)) {
+                commands.dispatch(applier, command);
+            }
         } catch (CommandException e) {
             LoggedRefusals.applyOrThrow(e, commands, applier, command);
         }

@@ -12,8 +12,11 @@ public final class CommandVersions {
     /** The version that adds the keys of sessions, {@code KEY REFRESH}, and format 2 of the tree's snapshot. */
     public static final int SESSION_KEYS = 2;
 
+    /** The version that checks the right to a session when a write is applied, and adds format 2 of the locks' snapshot. */
+    public static final int SESSION_OWNERS = 3;
+
     /** The versions that this build supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(1, SESSION_KEYS);
+    public static final VersionRange SUPPORTED = new VersionRange(1, SESSION_OWNERS);
 
     private CommandVersions() {}
 

@@ -7,14 +7,18 @@ import static dev.huck.coordination.http.TableCells.fields;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Result;
 import dev.huck.service.http.DataTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /** Builds one page of the status page's table of locks, with a row for each holder and waiter. */
 final class LockTables {
     private final DataTable table = new DataTable("Path", "State", "Label", "Token", "Lease left", "Session");
+    /** The rows of the first primitive that the previous pages have shown. */
     private final long firstRow;
+
     private long rowCount;
 
     private LockTables(long firstRow) {
@@ -25,20 +29,30 @@ final class LockTables {
      * Lists the locks, or the primitives of another kind.
      *
      * @param kind the command that lists them, such as {@code lock}
-     * @param cursor the number of rows on the previous pages
+     * @param cursor the number of rows to skip, followed by the last path that the previous pages have shown completely
      */
     static CompletionStage<DataTable> list(Client client, String kind, String prefix, String cursor) {
-        LockTables page = new LockTables(TableCells.offset(cursor));
-        return client.send(kind, "list", prefix).thenApply(page::of);
+        int slash = cursor.contains("/") ? cursor.indexOf('/') : cursor.length();
+        LockTables page = new LockTables(TableCells.offset(cursor.substring(0, slash)));
+        String after = cursor.substring(slash);
+        List<Object> arguments = new ArrayList<>(List.of("list", prefix, "count", DataTable.PAGE_ROWS + 2));
+        if (!after.isEmpty()) {
+            arguments.addAll(List.of("after", after));
+        }
+        return client.send(kind, arguments.toArray()).thenApply(reply -> page.of(reply, after));
     }
 
-    private DataTable of(Result reply) {
+    private DataTable of(Result reply, String after) {
         long end = firstRow + DataTable.PAGE_ROWS;
+        String lastComplete = after;
         for (Result primitive : elements(reply)) {
-            addRows(fields(primitive));
+            long rowsBefore = rowCount;
+            Map<String, Result> fields = fields(primitive);
+            addRows(fields);
             if (rowCount > end) {
-                return table.next(Long.toString(end));
+                return table.next((end - rowsBefore) + lastComplete);
             }
+            lastComplete = Objects.requireNonNull(fields.get("path")).asString();
         }
         return table;
     }

@@ -90,7 +90,9 @@ final class TreeTables {
                 return CompletableFuture.completedFuture(blob(value.bytes(), from));
             }
             return switch (cell(node.get("kind"))) {
-                case "set" -> client.send("set", "union", path).thenApply(members -> set(elements(members), from));
+                case "set" ->
+                    client.send("set", "range", path, from, ROWS + 1)
+                            .thenApply(members -> set(elements(members), from));
                 case "queue" -> queue(path);
                 default -> throw new CommandException("NOTFOUND " + path + " has no value");
             };
@@ -110,8 +112,8 @@ final class TreeTables {
 
     private static DataTable set(List<Result> members, int from) {
         DataTable table = new DataTable("Member");
-        members.stream().skip(from).limit(ROWS).forEach(member -> table.row("", cell(member)));
-        return table.next(members.size() - from > ROWS ? Integer.toString(from + ROWS) : "");
+        members.stream().limit(ROWS).forEach(member -> table.row("", cell(member)));
+        return table.next(members.size() > ROWS ? Integer.toString(from + ROWS) : "");
     }
 
     /** No command reads the middle of a queue. */

@@ -152,6 +152,7 @@ final class LockAcquireCommands {
         }
         LockSession own = locks.sessions.find(request.implicitSession);
         if (own != null) {
+            locks.acl.check(own);
             return own;
         }
         locks.requireCapacity();

@@ -91,8 +91,21 @@ final class LockClaimCommands {
 
     void list(Command command, Reply reply, SynchronizationPrimitiveKind... kinds) {
         String prefix = command.count() == 1 ? "/" : LockArguments.text(command, 1, "a prefix");
-        reply.value(locks.withPrefix(prefix).stream()
+        String after = "";
+        int count = Integer.MAX_VALUE;
+        for (int at = 2; at < command.count(); at += 2) {
+            boolean hasValue = at + 1 < command.count();
+            if (hasValue && command.is(at, "COUNT")) {
+                count = LockArguments.count(command, at + 1, "COUNT");
+            } else if (hasValue && command.is(at, "AFTER")) {
+                after = PathArgument.of(command, at + 1);
+            } else {
+                throw new CommandException("ERR after the prefix, only COUNT n and AFTER path can follow");
+            }
+        }
+        reply.value(locks.withPrefix(prefix, after)
                 .filter(primitive -> List.of(kinds).contains(primitive.kind))
+                .limit(count)
                 .map(formatter::primitive)
                 .toList());
     }

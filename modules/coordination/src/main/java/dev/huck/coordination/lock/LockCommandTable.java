@@ -184,10 +184,12 @@ final class LockCommandTable {
                 (command, reply) -> claims.get(command, reply, kinds));
         table.read(
                 name + "|list",
-                arity(1, 2),
+                arity(1, 6),
                 (context, command, reply) -> claims.list(command, reply, kinds),
                 spec -> spec.keys(2, 2, 1)
-                        .help("Returns all that are in use, or those whose path has this prefix.", "[prefix]"));
+                        .help(
+                                "Returns all that are in use, or those whose path has this prefix.",
+                                "[prefix [COUNT n] [AFTER path]]"));
     }
 
     private static void read(

@@ -42,6 +42,15 @@ public final class LockFeature implements CoordinatorFeature {
         this.implicitSessions = new ImplicitLockSessionAssigner(ids);
     }
 
+    /**
+     * Returns the check of users' rights to sessions, which covers the commands of all features.
+     *
+     * @return the check
+     */
+    public SessionAcl acl() {
+        return locks.acl;
+    }
+
     @Override
     public String name() {
         return "locks";
@@ -106,7 +115,7 @@ public final class LockFeature implements CoordinatorFeature {
      * Checks that keys can belong to a session.
      *
      * @param id the id of the session
-     * @throws dev.huck.raft.api.CommandException if the session has ended, or was not opened by {@code SESSION OPEN}
+     * @throws dev.huck.raft.api.CommandException if the session has ended, is not for this user, or was not opened by {@code SESSION OPEN}
      */
     public void requireOpenSession(UUID id) {
         locks.requireExplicit(id);

@@ -10,8 +10,12 @@ final class LockSession {
     static final Comparator<LockSession> BY_DEADLINE =
             Comparator.comparingLong((LockSession each) -> each.deadline).thenComparing(each -> each.id);
 
-    /** Any client that knows this id can use the session. */
+    /** The owner of a session that no limited user has opened. No user has this name. */
+    static final String NO_OWNER = " ";
+
     final UUID id;
+    /** The {@link SessionUser} that has opened the session, or {@link #NO_OWNER}. */
+    final String owner;
 
     final String label;
     /** How long the session lives without a renewal, in nanoseconds. */
@@ -40,7 +44,8 @@ final class LockSession {
 
     final FinishedLockRequests finishedRequests = new FinishedLockRequests();
 
-    LockSession(UUID id, String label, long ttl, boolean isImplicit) {
+    LockSession(UUID id, String label, long ttl, boolean isImplicit, String owner) {
+        this.owner = owner;
         this.id = id;
         this.label = label;
         this.ttl = ttl;

@@ -48,7 +48,7 @@ final class LockSessionCommands {
     void open(WriteContext context, Command command, Reply reply) {
         OpenOptions options = OpenOptions.of(command);
         UUID id = options.id != null ? options.id : random(context.random());
-        LockSession known = locks.findUnexpired(id);
+        LockSession known = locks.findForWrite(id);
         if (known != null) {
             locks.renew(known); // This is a retry: the reply to the first attempt was lost.
         } else {
@@ -65,7 +65,7 @@ final class LockSessionCommands {
     }
 
     void renew(WriteContext context, Command command, Reply reply) {
-        LockSession session = locks.findUnexpired(SessionIdArgument.of(command, 1));
+        LockSession session = locks.findForWrite(SessionIdArgument.of(command, 1));
         if (session == null) {
             throw new CommandException(LockState.ENDED);
         }
@@ -74,7 +74,7 @@ final class LockSessionCommands {
     }
 
     void close(WriteContext context, Command command, Reply reply) {
-        LockSession session = locks.findUnexpired(SessionIdArgument.of(command, 1));
+        LockSession session = locks.findForWrite(SessionIdArgument.of(command, 1));
         if (session != null) {
             locks.end(session);
         }

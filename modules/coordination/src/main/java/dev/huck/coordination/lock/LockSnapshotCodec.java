@@ -11,7 +11,9 @@ import java.util.UUID;
 
 /** Writes and reads the lock section of a snapshot. Equal states produce equal bytes. */
 final class LockSnapshotCodec {
-    private static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
+    /** Written only if a session has an owner, so that earlier releases can read the snapshots of their versions. */
+    private static final int FORMAT_WITH_OWNERS = 2;
 
     private LockSnapshotCodec() {}
 
@@ -30,7 +32,9 @@ final class LockSnapshotCodec {
     }
 
     private static void write(LockState locks, DataOutput out) throws IOException {
-        out.writeInt(FORMAT);
+        boolean hasOwners =
+                locks.sessions.all().stream().anyMatch(session -> !session.owner.equals(LockSession.NO_OWNER));
+        out.writeInt(hasOwners ? FORMAT_WITH_OWNERS : FIRST_FORMAT);
         locks.clock.write(out);
         out.writeLong(locks.lastToken);
         out.writeInt(locks.sessions.all().size());
@@ -39,6 +43,9 @@ final class LockSnapshotCodec {
             SnapshotStrings.write(session.label, out);
             out.writeLong(session.ttl);
             out.writeBoolean(session.isImplicit);
+            if (hasOwners) {
+                SnapshotStrings.write(session.owner, out);
+            }
             out.writeBoolean(session.isProbed);
             out.writeLong(session.deadline);
             session.finishedRequests.write(out);
@@ -80,14 +87,19 @@ final class LockSnapshotCodec {
     /** Reads exactly the bytes that {@link #copy} wrote. */
     static void read(DataInput in, LockState locks) throws IOException {
         int format = in.readInt();
-        if (format != FORMAT) {
-            throw new IOException("the locks are in format " + format + ", and this version reads " + FORMAT);
+        if (format != FIRST_FORMAT && format != FORMAT_WITH_OWNERS) {
+            throw new IOException(
+                    "the locks are in format " + format + ", and this version reads up to " + FORMAT_WITH_OWNERS);
         }
         locks.clock.read(in);
         locks.lastToken = in.readLong();
         for (int left = in.readInt(); left > 0; left--) {
-            LockSession session =
-                    new LockSession(readId(in), SnapshotStrings.read(in), in.readLong(), in.readBoolean());
+            LockSession session = new LockSession(
+                    readId(in),
+                    SnapshotStrings.read(in),
+                    in.readLong(),
+                    in.readBoolean(),
+                    format == FIRST_FORMAT ? LockSession.NO_OWNER : SnapshotStrings.read(in));
             session.isProbed = in.readBoolean();
             locks.sessions.add(session, in.readLong());
             session.finishedRequests.read(in);

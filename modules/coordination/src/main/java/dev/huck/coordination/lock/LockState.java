@@ -4,13 +4,12 @@ import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +41,7 @@ final class LockState {
     private final TreeSet<LockClaim> claimsWithTimeout = new TreeSet<>(LockClaim.BY_WAIT_DEADLINE);
     private final LockChangeListener listener;
     final SessionKeys keys;
+    final SessionAcl acl;
 
     /** The sessions that the running command or tick has ended, and whose keys it has yet to delete. */
     private final List<UUID> endedWithKeys = new ArrayList<>();
@@ -50,6 +50,7 @@ final class LockState {
     private int claims;
 
     LockState(LockChangeListener listener, SessionKeys keys) {
+        this.acl = new SessionAcl(keys);
         this.listener = listener;
         this.keys = keys;
     }
@@ -59,7 +60,7 @@ final class LockState {
         if (old != null) {
             end(old); // The old session's lease has expired, but the session has not been removed yet.
         }
-        LockSession session = new LockSession(id, label, ttl, isImplicit);
+        LockSession session = new LockSession(id, label, ttl, isImplicit, acl.owner());
         sessions.add(session, clock.now() + (isImplicit ? PROBE_INTERVAL_NANOS : ttl));
         return session;
     }
@@ -71,9 +72,19 @@ final class LockState {
         return session == null || (session.deadline <= clock.now() && !session.isProbed) ? null : session;
     }
 
-    /** Returns an unexpired session that a client has opened, or throws. */
-    LockSession requireExplicit(UUID id) {
+    /** Like {@link #findUnexpired}, for a write. Throws if the write's user may not use the session. */
+    @Nullable
+    LockSession findForWrite(UUID id) {
         LockSession session = findUnexpired(id);
+        if (session != null) {
+            acl.check(session);
+        }
+        return session;
+    }
+
+    /** Returns an unexpired session that a client has opened and that the write's user may use, or throws. */
+    LockSession requireExplicit(UUID id) {
+        LockSession session = findForWrite(id);
         if (session == null) {
             throw new CommandException(ENDED);
         }
@@ -333,11 +344,16 @@ final class LockState {
         return clock.nextCheckTime(Math.min(first.deadline, waits));
     }
 
-    /** Returns the primitives whose path has the given prefix. */
-    Collection<SynchronizationPrimitive> withPrefix(String prefix) {
-        SortedMap<String, SynchronizationPrimitive> from = primitives.tailMap(prefix);
-        return Collections.unmodifiableCollection(
-                from.headMap(prefix + Character.MAX_VALUE).values());
+    /** Returns the primitives whose path has the given prefix, and is sorted after another path. */
+    Stream<SynchronizationPrimitive> withPrefix(String prefix, String after) {
+        Map.Entry<String, SynchronizationPrimitive> first =
+                after.compareTo(prefix) < 0 ? primitives.ceilingEntry(prefix) : primitives.higherEntry(after);
+        // The stream of a view would first count all its entries.
+        return Stream.iterate(
+                        first,
+                        entry -> entry != null && entry.getKey().startsWith(prefix),
+                        entry -> primitives.higherEntry(entry.getKey()))
+                .map(Map.Entry::getValue);
     }
 
     /** Adds a claim that was read from a snapshot. */

@@ -29,25 +29,25 @@ record FollowChangesReplyEncoder(int protocol) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         line(out, protocol >= 3 ? '>' : '*', "2");
         bulk(out, kind.getBytes(StandardCharsets.US_ASCII));
-        write(out, content);
+        write(out, content, false); // Lettuce can't decode a boolean in a push message.
         return ByteBuffer.wrap(out.toByteArray());
     }
 
     ByteBuffer reply(Result result) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        write(out, result);
+        write(out, result, protocol >= 3);
         return ByteBuffer.wrap(out.toByteArray());
     }
 
-    private void write(ByteArrayOutputStream out, Result result) {
+    private void write(ByteArrayOutputStream out, Result result, boolean hasBooleans) {
         if (result instanceof Result.Array map) {
             int size = map.elements().size();
             line(out, protocol >= 3 ? '%' : '*', Integer.toString(protocol >= 3 ? size / 2 : size));
-            map.elements().forEach(element -> write(out, element));
+            map.elements().forEach(element -> write(out, element, hasBooleans));
         } else if (result instanceof Result.Int number) {
             line(out, ':', Long.toString(number.value()));
         } else if (result instanceof Result.Bool bool) {
-            line(out, protocol >= 3 ? '#' : ':', protocol >= 3 ? bool.value() ? "t" : "f" : bool.value() ? "1" : "0");
+            line(out, hasBooleans ? '#' : ':', hasBooleans ? bool.value() ? "t" : "f" : bool.value() ? "1" : "0");
         } else if (result instanceof Result.Nil) {
             line(out, protocol >= 3 ? '_' : '$', protocol >= 3 ? "" : "-1");
         } else if (result instanceof Result.Error error) {

@@ -36,7 +36,18 @@ final class TreeSetNodeCommands {
                         (set, command, reply) -> writeBoolean(set.values().contains(command.bytes(2)), reply),
                         "Returns whether a value is in a set.",
                         "value");
-        new TreeSetNodeCommands(tree).declareAlgebra(table);
+        TreeSetNodeCommands sets = new TreeSetNodeCommands(tree);
+        table.read("set|range", arity(4), sets::range, spec -> spec.keys(2, 2, 1)
+                .check(command -> TreePath.of(command, 1))
+                .help("Returns a page of a set's values, in the order of their bytes.", "path", "offset", "count"));
+        sets.declareAlgebra(table);
+    }
+
+    private void range(ReadContext context, Command command, Reply reply) {
+        long offset = TreeLimits.number("the offset", 0, Integer.MAX_VALUE, command, 2);
+        long count = TreeLimits.number("the count", 1, Integer.MAX_VALUE, command, 3);
+        reply.value(
+                values(context, command, 1).stream().skip(offset).limit(count).toList());
     }
 
     private void declareAlgebra(CommandTable.Builder table) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,11 @@ class CoordinatorDataBrowserTest {
         }
         assertEquals(NUMBERS, allPages("keys&filter=many/", "\"v(\\d+)"));
         assertEquals(NUMBERS, allPages("keys&item=/set", "\"v(\\d+)"));
+        assertEquals(
+                List.of("v1010", "v1011"),
+                TableCells.elements(NODE.send("set", "range", "/set", 10, 2)).stream()
+                        .map(Result::asString)
+                        .toList());
         assertEquals(keys + NUMBERS.size() + 1, metric("keys"));
     }
 
@@ -121,6 +128,22 @@ class CoordinatorDataBrowserTest {
         assertContains("\"/job\",\"waits, number 1\",\"w1001\"", page);
         assertEquals(sessions + NUMBERS.size(), metric("sessions"));
         assertEquals(locks + 1, metric("locks"));
+    }
+
+    @Test
+    void pagesOfManyLocksAreReadOneAtATime() throws IOException {
+        NUMBERS.forEach(number -> acquire("/paged/" + number, "p" + number));
+        NUMBERS.forEach(number -> acquire("/paged/1040", "q" + number));
+        List<String> labels = allPages("lock&filter=/paged/", "\"([pq]\\d+)");
+        assertEquals(2 * NUMBERS.size(), labels.size());
+        assertEquals(labels.size(), Set.copyOf(labels).size());
+        List<Result> page =
+                TableCells.elements(NODE.send("lock", "list", "/paged/", "count", 2, "after", "/paged/1010"));
+        assertEquals(
+                List.of("/paged/1011", "/paged/1012"),
+                page.stream()
+                        .map(lock -> TableCells.cell(TableCells.fields(lock).get("path")))
+                        .toList());
     }
 
     @Test

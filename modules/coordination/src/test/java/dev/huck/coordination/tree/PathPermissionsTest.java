@@ -74,6 +74,13 @@ class PathPermissionsTest {
         "SESSION CLOSE " + OTHER_SESSION + ", NOPERM",
         "SESSION GET " + SESSION_WITH_OTHER_KEY + ", NOPERM",
         "SESSION CLOSE " + SESSION_WITH_OTHER_KEY + ", NOPERM",
+        "SESSION RENEW " + OTHER_SESSION + ", NOPERM",
+        "SESSION OPEN ID " + OTHER_SESSION + ", NOPERM",
+        "LOCK ACQUIRE /app/more SESSION " + OTHER_SESSION + ", NOPERM",
+        "LOCK ACQUIRE /app/more OWN " + OTHER_SESSION + ", NOPERM",
+        "CAS THEN BLOB PUT /app/more 1 SESSION " + OTHER_SESSION + ", NOPERM",
+        "AS-USER default SESSION CLOSE " + OTHER_SESSION + ", NOPERM",
+        "LOCK LIST /other COUNT 1, NOPERM",
         "BLOB PUT /other 1 SESSION " + OWN_SESSION + ", NOPERM",
         "KEY REFRESH /other TTL 5, NOPERM",
         "CAS THEN KEY REFRESH /other TTL 5, NOPERM",
@@ -81,10 +88,7 @@ class PathPermissionsTest {
         "SESSION CLOSE " + OWN_SESSION + ", 1",
     })
     void everyCommandEnforcesTheUsersPathPatterns(String command, String reply) throws IOException {
-        String address = NODE.node(0).address();
-        try (RespTestClient wire =
-                new RespTestClient(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
-            assertEquals("OK", CoordinatorShell.text(wire.result("AUTH", "app", "secret")));
+        try (RespTestClient wire = connect("app")) {
             assertEquals(
                     reply,
                     CoordinatorShell.text(wire.result((Object[]) command.split(" ")))
@@ -93,13 +97,60 @@ class PathPermissionsTest {
     }
 
     @Test
+    void sessionBelongsToTheLimitedUserThatOpenedIt() throws IOException {
+        NODE.send("ACL", "SETUSER", "shop", "on", ">secret", "~/shop/*", "+@all")
+                .orThrow();
+        try (RespTestClient app = connect("app");
+                RespTestClient shop = connect("shop")) {
+            String id = app.result("SESSION", "OPEN", "TTL", 3600).asString();
+            assertTrue(
+                    CoordinatorShell.text(shop.result("SESSION", "CLOSE", id)).startsWith("NOPERM"));
+            assertTrue(CoordinatorShell.text(shop.result("LOCK", "ACQUIRE", "/shop/a", "SESSION", id))
+                    .startsWith("NOPERM"));
+
+            // An administrator's key does not lock the owner out, also after a restart from a snapshot.
+            NODE.send("KEY", "PUT", "/admin/note", "1", "SESSION", id).orThrow();
+            long exactlyOnce = app.result("RAFT", "SESSION", "OPEN").asLong();
+            app.result("RAFT", "SESSION", "DO", exactlyOnce, 1, 1, "BLOB", "PUT", "/app/once", 1, "SESSION", id)
+                    .orThrow();
+            NODE.node(0).snapshot().toCompletableFuture().join();
+            NODE.kill(0);
+            NODE.restart(0);
+            try (RespTestClient again = connect("app")) {
+                assertEquals(3600, again.result("SESSION", "RENEW", id).asLong());
+                assertEquals(1, again.result("SESSION", "CLOSE", id).asLong());
+            }
+        }
+    }
+
+    /** The node routes all commands of a pipeline before it applies the first, as a lagging node does. */
+    @Test
+    void sessionThatTheNodeHasNotAppliedYetIsProtected() throws IOException {
+        NODE.send("ACL", "SETUSER", "admin", "on", ">secret", "~*", "&*", "+@all")
+                .orThrow();
+        String id = "00000000-0000-0000-0000-000000000004";
+        try (RespTestClient wire = connect("admin")) {
+            List<Object> replies = wire.pipeline(List.of(
+                    new Object[] {"SESSION", "OPEN", "TTL", 3600, "ID", id},
+                    new Object[] {"KEY", "PUT", "/other/new", 1, "SESSION", id},
+                    new Object[] {"AUTH", "app", "secret"},
+                    new Object[] {"SESSION", "CLOSE", id}));
+            assertTrue(String.valueOf(replies.get(3)).contains("NOPERM"), replies::toString);
+        }
+    }
+
+    private static RespTestClient connect(String user) throws IOException {
+        String address = NODE.node(0).address();
+        RespTestClient wire = new RespTestClient(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+        wire.result("AUTH", user, "secret").orThrow();
+        return wire;
+    }
+
+    @Test
     void userWithAllKeysNeedsOnlyTheRightToSessionCommands() throws IOException {
         NODE.send("ACL", "SETUSER", "monitor", "on", ">secret", "~*", "+session")
                 .orThrow();
-        String address = NODE.node(0).address();
-        try (RespTestClient wire =
-                new RespTestClient(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
-            wire.result("AUTH", "monitor", "secret").orThrow();
+        try (RespTestClient wire = connect("monitor")) {
             assertTrue(CoordinatorShell.text(wire.result("SESSION", "LIST")).contains(OTHER_SESSION));
             assertTrue(CoordinatorShell.text(wire.result("SESSION", "GET", OTHER_SESSION))
                     .contains("/other/leader"));

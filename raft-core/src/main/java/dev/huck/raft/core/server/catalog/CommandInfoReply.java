@@ -17,6 +17,7 @@ public final class CommandInfoReply {
             "channels_only",
             "may_grow",
             "no_resend",
+            "in_session",
             "may_replicate",
             "never_queued",
             "patterns_only",

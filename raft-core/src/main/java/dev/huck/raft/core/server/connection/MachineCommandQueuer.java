@@ -4,6 +4,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
@@ -166,8 +167,7 @@ final class MachineCommandQueuer {
         boolean isPart = PartTag.isTagged(whole);
         if (isPart && other != null) {
             route(other, PartTag.of(whole).wrap(other), requested);
-        } else if (whole != command && other != null && context.machine() instanceof SchemaAware) {
-            // A typed service replaces only names, so a retry is replaced by the same command.
+        } else if (whole != command && other != null && mayReplaceInSession(other)) {
             route(other, SessionTag.withCarried(whole, other), requested);
         } else if (whole != command && !isPart) {
             pipeline.error("ERR '" + command.name() + "' can't be used in a client session");
@@ -185,6 +185,13 @@ final class MachineCommandQueuer {
             prepared.onClientLeft = execution::onClientLeft;
             pipeline.enqueuePrepared(prepared, command);
         }
+    }
+
+    /** Whether a retry would be replaced by an equivalent command. A typed service replaces only names. */
+    private boolean mayReplaceInSession(Command replacement) {
+        CommandSpec spec = context.machine().commands().spec(replacement);
+        return context.machine() instanceof SchemaAware
+                || (spec != null && spec.flags().contains("in_session"));
     }
 
     /** Hands the connection over to another protocol, once all earlier commands are answered. */

@@ -1,0 +1,125 @@
+package dev.huck.coordination.lock;
+
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.coordination.feature.CommandVersions;
+import dev.huck.coordination.feature.SessionKeys;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Permission;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a user's right to a session when a write is applied, because the client's node may not know the session yet. That
+ * node logs the write of a user with limited key patterns as {@code as-user user command…}. That command is internal,
+ * so only unrestricted users can send it directly.
+ */
+public final class SessionAcl {
+    private static final String AS_USER = "as-user";
+    /** The same for a command that is refused while the heap is full. */
+    private static final String STORE_AS_USER = "store-as-user";
+
+    private final SessionKeys keys;
+    private CommandTable commands = CommandTable.EMPTY;
+    /** The user whose write is being applied; null for a user that may use all keys. */
+    private @Nullable SessionUser user;
+
+    /** @param keys the keys that belong to sessions */
+    public SessionAcl(SessionKeys keys) {
+        this.keys = keys;
+    }
+
+    /** Declares the internal commands. */
+    public void declare(CommandTable.Builder table) {
+        table.write(AS_USER, atLeast(2), this::run, SessionAcl::describe);
+        table.write(STORE_AS_USER, atLeast(2), this::run, spec -> describe(spec).flags("denyoom"));
+    }
+
+    private static CommandSpec describe(CommandSpec spec) {
+        return spec.flags("internal", "in_session")
+                .help(
+                        "What a write with a session becomes in the log, for a user with limited rights; not for clients.",
+                        "user",
+                        "command",
+                        "[word ...]");
+    }
+
+    /** Sets the table that contains the wrapped commands. */
+    public void setCommandTable(CommandTable table) {
+        commands = table;
+    }
+
+    /** Returns the command to log instead of a client's command; the same object if it needs no check. */
+    public Command wrapWithUser(Caller caller, Command command) {
+        CommandSpec spec = isWrapper(command) || caller.mayUseAllKeys() ? null : commands.spec(command);
+        if (spec == null || !spec.flags().contains("write") || !mayNameSession(command)) {
+            return command;
+        }
+        spec.accept(command);
+        CommandVersions.require(caller, 1); // A node that has just started does not know the version yet.
+        String name = caller.limitedUser();
+        if (name == null || caller.version() < CommandVersions.SESSION_OWNERS) {
+            return command;
+        }
+        List<Object> words = new ArrayList<>(List.of(name, command.name()));
+        for (int i = 0; i < command.count(); i++) {
+            words.add(command.bytes(i));
+        }
+        return Command.of(spec.flags().contains("denyoom") ? STORE_AS_USER : AS_USER, words.toArray());
+    }
+
+    /** A value that equals one of these words only costs a needless wrapper. */
+    private static boolean mayNameSession(Command command) {
+        return command.name().equals("session")
+                || IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "SESSION") || command.is(i, "OWN"));
+    }
+
+    private static boolean isWrapper(Command command) {
+        return command.name().equals(AS_USER) || command.name().equals(STORE_AS_USER);
+    }
+
+    /** Routes a wrapped command that may block, and returns false for any other command. */
+    public boolean routeBlocking(Applier applier, Command command) {
+        CommandSpec spec = isWrapper(command) && command.count() >= 2 ? commands.spec(command.carried(1)) : null;
+        boolean mayBlock = spec != null && spec.flags().contains("blocking");
+        if (mayBlock) {
+            applier.writeOrWait(this::run, command);
+        }
+        return mayBlock;
+    }
+
+    private void run(WriteContext context, Command whole, Reply reply) throws IOException {
+        String name = whole.string(0);
+        user = SessionUser.of(name, command -> context.permission(name, command, false) == Permission.GRANTED);
+        try {
+            commands.run(context, whole.carried(1), reply);
+        } finally {
+            user = null;
+        }
+    }
+
+    /** Returns the owner of a session that the running write opens. */
+    String owner() {
+        return user == null ? LockSession.NO_OWNER : user.name();
+    }
+
+    /**
+     * Checks that the user of the running write may renew or close a session, or add to it.
+     *
+     * @throws CommandException if the user may not
+     */
+    void check(LockSession session) {
+        if (user != null) {
+            user.requireRightTo(session, keys, false);
+        }
+    }
+}
