@@ -193,7 +193,20 @@ class MemoryGuardTest {
 
         node.line("FLUSHALL");
         assertRefused(node.send("EVAL", "for i = 1, 1e5 do redis.call('rpush', 'k', ('x'):rep(900)) end", 0));
-        assertTrue(machine.database().estimatedBytes() <= HEAP / 2 + 1_000);
+        assertTrue(machine.database().estimatedBytes() <= HEAP / 8 * 5 + 1_000);
+    }
+
+    @Test
+    void scriptsThatFillTheHeapEitherFinishOrAreRefusedBeforeTheirFirstWrite() {
+        String script = "for i = 1, 30 do redis.call('rpush', 'k', ('x'):rep(9000)) end return 1";
+        int finished = 0;
+        Result reply;
+        while (!(reply = node.send("EVAL", script, 0)).isError()) {
+            finished++;
+        }
+        assertRefused(reply);
+        assertEquals(30 * finished, node.line("LLEN k").asLong());
+        assertTrue(machine.database().estimatedBytes() > HEAP / 2);
     }
 
     @Test

@@ -31,10 +31,13 @@ public final class CommandHeapGuard {
     private static final int REPLY_PART_OVERHEAD_BYTES = 80;
 
     private static final long MAX_POPPED_BYTES = 200 << 20;
+    /** With this excess, the data stays below the two thirds of the heap at which the engine refuses writes. */
+    private static final int EXCESS_DIVISOR = 4;
 
     private final Supplier<ReplicatedSettings> settings;
     private final LongSupplier dataBytes;
     private BooleanSupplier needsReservation = () -> false;
+    private boolean mayExceedLimit;
 
     // Not replicated: they tell this node to change its grant.
     private long shortages;
@@ -54,6 +57,23 @@ public final class CommandHeapGuard {
     /** Sets the test of whether the running command must keep within the group's reservation. */
     public void setNeedsReservation(BooleanSupplier test) {
         needsReservation = test;
+    }
+
+    /** Lets the running command exceed the limit of the data by a quarter, for a script that should not stop halfway. */
+    public void setMayExceedLimit(boolean may) {
+        mayExceedLimit = may;
+    }
+
+    /**
+     * Checks that at least half of that quarter is left. A script calls this method before it adds data with its first write.
+     *
+     * @throws CommandException if the script could soon be stopped halfway
+     */
+    public void checkRoomToFinish() {
+        long limit = limit();
+        if (dataBytes() - limit > Math.max(MIN_CHECKED_BYTES, limit / EXCESS_DIVISOR / 2)) {
+            throw outOfMemory(MIN_CHECKED_BYTES);
+        }
     }
 
     /** Returns how often a write has needed more than was reserved, since this instance was created. */
@@ -82,10 +102,14 @@ public final class CommandHeapGuard {
 
     /** Returns the number of bytes by which the data may grow before it fills half of the heap. */
     private long growthLimit() {
-        long limit = needsReservation.getAsBoolean()
+        long limit = limit();
+        return limit == Long.MAX_VALUE ? limit : limit + (mayExceedLimit ? limit / EXCESS_DIVISOR : 0) - dataBytes();
+    }
+
+    private long limit() {
+        return needsReservation.getAsBoolean()
                 ? Math.min(dataLimit(), settings.get().grants().reserved())
                 : dataLimit();
-        return limit == Long.MAX_VALUE ? limit : limit - dataBytes();
     }
 
     /** Returns half of the heap, without the data of other groups. */

@@ -68,6 +68,11 @@ public final class CommandVersionGate {
         return context.version() >= NODE_LIMITS_VERSION;
     }
 
+    /** Whether a script that has written may exceed the limit of {@link CommandHeapGuard}. */
+    public static boolean letsScriptsFinish(WriteContext context) {
+        return context.version() >= NODE_LIMITS_VERSION;
+    }
+
     /** Fails a write of replication or of the check for shards, as earlier releases do, unless the entry's version has it. */
     public static void requireReplication(WriteContext context, Command command) {
         if (context.version() < NODE_LIMITS_VERSION) {

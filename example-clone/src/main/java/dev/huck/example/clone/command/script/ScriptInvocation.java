@@ -147,11 +147,14 @@ final class ScriptInvocation implements ScriptEngine.Run {
     @Override
     public void call(Command command, Reply reply) throws IOException {
         int selected = database.selected();
+        memoryGuard.setMayExceedLimit(hasWritten && CommandVersionGate.letsScriptsFinish(context));
         try {
             checkAndRun(command, reply);
         } catch (CommandException e) {
             context.ranInScript(command, selected, e.getMessage());
             throw e;
+        } finally {
+            memoryGuard.setMayExceedLimit(false);
         }
         context.ranInScript(command, selected, null);
     }
@@ -221,11 +224,14 @@ final class ScriptInvocation implements ScriptEngine.Run {
     }
 
     /**
-     * Checks the memory for one command of the script. A script that only moves data or stores its own arguments passes
-     * this check, like any other write, and so is not stopped halfway.
+     * Checks the memory for one command of the script. A script that only moves data or stores its own arguments is
+     * never stopped halfway.
      */
     private void checkMemory(CommandSpec spec, Command command) {
         if (spec.flags().contains("denyoom")) {
+            if (!hasWritten && CommandVersionGate.letsScriptsFinish(context)) {
+                memoryGuard.checkRoomToFinish();
+            }
             memoryGuard.checkFurtherGrowth(memoryGuard.dataBytes() - uncheckedDataBytes, command.encodedLength());
         } else if (spec.flags().contains("pubsub")) { // Published messages stay in memory until the script ends.
             published.add((long) command.length(0) + command.length(1));
