@@ -131,15 +131,17 @@ public final class ShardRouter {
         if (request.options().minIndex() > 0 || request.settings().reads().minIndex() > 0) {
             throw new CommandException("ERR each shard has its own log, so a read can't wait for an index");
         }
-        home.calls().monitor(resolved, 0);
         int slot = CommandSlots.of(spec, command);
         CommandTips tips = home.machine().commands().tips(command.name());
         if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && tips.request() == RequestPolicy.MULTI_SHARD) {
+            home.calls().monitor(resolved, 0);
             new MultiShardCommand(routes, request, command, spec.flags().contains("write")).split(tips);
         } else if (tips.transaction() == TransactionRole.WATCH && redirect(slot, spec) == null) {
+            home.calls().monitor(resolved, 0);
             transaction.watch(request, slot);
         } else {
             requireOneSlot(slot, spec, command);
+            home.calls().monitor(resolved, 0);
             int shard = routes.shardOf(slot);
             scripts.supply(scripts.scriptsOf(command), shard, request);
             if (spec.flags().contains("blocking") && sharding() instanceof ResendableBlocking blocking) {

@@ -77,17 +77,28 @@ public final class ClientCallObserver {
         CommandCallCounter counter = counterOf(countedSpec(resolved.lookup(), resolved.spec()));
         if (counter != null) {
             counter.countOnConnectionThread(nanos, error);
-            monitor(resolved, database);
+            if (error == null || !(error.startsWith("NOAUTH ") || error.startsWith("NOPERM "))) {
+                monitor(resolved, database);
+            }
         }
     }
 
-    /** Shows a command to {@code MONITOR} clients, unless it is unknown, or an admin command, which may have secrets. */
+    /**
+     * Shows a permitted command to {@code MONITOR} clients, unless it is unknown, has the wrong number of arguments, or is an
+     * admin command, which may have secrets.
+     */
     public void monitor(ResolvedCommand resolved, int database) {
         if (pubSub.isMonitored()
                 && !resolved.lookup().hasFlag("admin")
+                && hasValidArity(resolved)
                 && counterOf(countedSpec(resolved.lookup(), resolved.spec())) != null) {
             long now = wallClock.getAsLong();
             pubSub.sendToMonitors(MonitorLineFormatter.of(resolved.command(), database, connection.remote(), now));
         }
+    }
+
+    private static boolean hasValidArity(ResolvedCommand resolved) {
+        CommandSpec spec = resolved.spec();
+        return spec == null || spec.arity().accepts(resolved.command().count());
     }
 }

@@ -173,15 +173,15 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
             error(StateMachineStartup.STARTING_ERROR);
         } else if (refusal != null) {
             refuse(command, lookup, refusal);
+        } else if (mayBeSubscribedInResp2() && subscriptions.staysSubscribed() && !lookup.hasFlag("while_subscribed")) {
+            error("ERR Can't execute '" + command.name()
+                    + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
+                    + " RESET are allowed in this context");
         } else {
             if (isExternal) {
                 calls.monitor(resolved, caller.settings().database());
             }
-            if (mayBeSubscribedInResp2() && subscriptions.staysSubscribed() && !lookup.hasFlag("while_subscribed")) {
-                error("ERR Can't execute '" + command.name()
-                        + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
-                        + " RESET are allowed in this context");
-            } else if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(resolved)) {
+            if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(resolved)) {
                 queuer.route(command, whole, options);
             }
         }

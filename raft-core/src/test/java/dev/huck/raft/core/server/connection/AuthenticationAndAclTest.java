@@ -184,6 +184,20 @@ class AuthenticationAndAclTest {
     }
 
     @Test
+    void monitorShowsNoRefusedCommand() {
+        TestClient monitor = shell.connect();
+        assertNull(login(monitor, null, SECRET));
+        assertEquals("+OK", received(monitor.send("monitor")));
+        shell.connect().session.handled(Command.of("echo", "stranger"), 0, "NOAUTH Authentication required.");
+        owner.session.handled(Command.of("echo", "denied"), 0, "NOPERM this user may not");
+        received(owner.send("echo too many", "subscribe news"));
+        received(owner.send("echo subscribed", "ping allowed"));
+        String seen = received(monitor);
+        assertEquals(2, seen.split("\\[0 ", -1).length - 1, seen);
+        assertTrue(seen.contains("news") && seen.contains("allowed"), seen);
+    }
+
+    @Test
     void repeatedFailedLoginsAreThrottled() {
         TestClient guest = shell.connect();
         for (int i = 0; i < 5; i++) {
