@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +134,38 @@ class ClusterWideClientsTest {
             assertEquals("", other.readUntilClosed());
             assertEquals(new RespTestClient.ErrorReply("ERR No such client"), admin.call("CLIENT", "KILL", "none:1"));
         }
+    }
+
+    @Test
+    void clientKillClosesOneOfSeveralClientsWithTheSameAddress() throws IOException {
+        try (Socket first = connectFrom(0, 0);
+                Socket second = connectFrom(first.getLocalPort(), 1);
+                Socket third = connectFrom(first.getLocalPort(), 2);
+                RespTestClient admin = connect(0);
+                RespTestClient other = connect(1)) {
+            String address = "127.0.0.1:" + first.getLocalPort();
+            assertEquals("OK", admin.call("CLIENT", "KILL", address));
+            assertEquals(-1, first.getInputStream().read());
+            String refusal = String.valueOf(admin.call("CLIENT", "KILL", "ADDR", address));
+            assertTrue(refusal.contains("clients of several nodes have this address"), refusal);
+
+            assertEquals(1L, other.call("CLIENT", "KILL", "ADDR", address));
+            assertEquals(-1, second.getInputStream().read());
+            assertEquals(0L, admin.call("CLIENT", "KILL", "ADDR", address, "TYPE", "pubsub"));
+            assertEquals(1L, admin.call("CLIENT", "KILL", "ADDR", address, "TYPE", "normal"));
+            assertEquals(-1, third.getInputStream().read());
+        }
+    }
+
+    private Socket connectFrom(int localPort, int node) throws IOException {
+        Socket socket = new Socket();
+        socket.setReuseAddress(true);
+        socket.setSoTimeout(30_000);
+        socket.bind(new InetSocketAddress("127.0.0.1", localPort));
+        socket.connect(new InetSocketAddress("127.0.0.1", port(node)));
+        socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertEquals("+PONG\r\n", new String(socket.getInputStream().readNBytes(7), StandardCharsets.US_ASCII));
+        return socket;
     }
 
     @Test

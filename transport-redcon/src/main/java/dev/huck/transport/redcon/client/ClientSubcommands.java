@@ -345,7 +345,14 @@ final class ClientSubcommands {
                 reply.error("ERR No such client");
             }
         };
-        replyWithPeers(dispatcher, command, respond);
+        String address = self.isOnClusterPort() ? null : RemoteClientKill.addressIn(command);
+        if (address == null) {
+            replyWithPeers(dispatcher, command, respond);
+        } else if (!toKill.isEmpty() || address.equals(self.remote())) {
+            dispatcher.reply(sink -> respond.accept(List.of(), sink));
+        } else {
+            dispatcher.replyAfterAskingPeerOf(address, command, respond);
+        }
         if (toKill.contains(self)) {
             dispatcher.end(sink -> {});
         }

@@ -3,6 +3,7 @@ package dev.huck.transport.redcon.client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
@@ -173,6 +174,16 @@ public final class RespDispatcher {
     void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
         hasUnflushedCommands = true;
         session.replyAfterAskingPeers(command, respond);
+    }
+
+    /** Like {@link #replyAfterAskingPeers}, for a command that may concern only the client with a given address. */
+    void replyAfterAskingPeerOf(String address, Command kill, BiConsumer<List<String>, Reply> respond) {
+        if (session instanceof PeerQuerySession queries) {
+            hasUnflushedCommands = true;
+            queries.replyAfterQuery(kill, new RemoteClientKill(address, kill, respond)::run);
+        } else {
+            replyAfterAskingPeers(kill, respond);
+        }
     }
 
     /** Unblocks another client, and answers the current command with the result. */

@@ -9,6 +9,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.SessionDetails;
@@ -19,8 +20,10 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain ClientChannels channels}. Those are a single channel until the client needs a second group. Connection's
  * thread only, unless stated otherwise.
  */
-public final class ClientSession implements Session, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
+public final class ClientSession
+        implements Session, PeerQuerySession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
     private static final String NO_TRACKING_ERROR =
             "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
 
@@ -174,12 +178,14 @@ public final class ClientSession implements Session, ConnectionMemoryView, Conne
 
     @Override
     public void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        replyAfterQuery(
+                command, peers -> peers.ask(command).thenApply(answers -> reply -> respond.accept(answers, reply)));
+    }
+
+    @Override
+    public void replyAfterQuery(Command command, Function<Peers, CompletionStage<Consumer<Reply>>> query) {
         channels.answer(
-                channel -> channel.answerLater(
-                        () -> context.cluster()
-                                .askPeerTransports(command)
-                                .thenApply(answers -> reply -> respond.accept(answers, reply)),
-                        command),
+                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeerTransports), command),
                 settings());
     }
 
