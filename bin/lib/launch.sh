@@ -399,8 +399,14 @@ choose_heap_flags() {
     heap+=(-XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=15
       -XX:G1ReservePercent=5 -XX:G1HeapWastePercent=2 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=95)
   fi
-  # A small young generation keeps pauses short and a node small. A heap below a gigabyte has one anyway.
-  if [[ ! $given =~ -Xmn|NewSize && (! $given =~ -Xmx|MaxHeapSize || $given =~ (-Xmx|MaxHeapSize=)([0-9]+[gGtT]|[0-9]{4,}[mM])) ]]; then
+  # A heap below a gigabyte has a small young generation anyway, and its full collections are short.
+  if [[ $given =~ -Xmx|MaxHeapSize && ! $given =~ (-Xmx|MaxHeapSize=)([0-9]+[gGtT]|[0-9]{4,}[mM]) ]]; then
+    return 0
+  fi
+  # A node measures a nearly full heap with System.gc().
+  heap+=(-XX:+ExplicitGCInvokesConcurrent)
+  # A small young generation keeps pauses short and a node small.
+  if [[ ! $given =~ -Xmn|NewSize ]]; then
     heap+=(-XX:G1HeapRegionSize=4m -XX:MaxNewSize=56m)
     [[ $given =~ -Xms|InitialHeapSize|InitialRAM ]] || heap+=(-Xms96m)
   fi

@@ -52,7 +52,7 @@ final class CollectionMemoryScenario implements BenchmarkScenario {
             ExternalPrograms.redis("redis-cli", huck, commands, "--pipe");
             String jcmd =
                     Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-            ExternalPrograms.run(List.of(jcmd, Long.toString(info(huck, "process_id")), "GC.run"), null);
+            ExternalPrograms.run(List.of(jcmd, Long.toString(info(huck, "process_id")), "GC.class_histogram"), null);
             findings.accept(ScenarioResult.of("%,d %s of five".formatted(count, what), megabytes(huck), "MB")
                     .withBaseline(megabytes(redis))
                     .atMost(1.5));

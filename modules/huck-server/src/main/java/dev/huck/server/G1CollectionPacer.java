@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.util.List;
+import java.util.Set;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
@@ -17,12 +18,13 @@ import javax.management.openmbean.CompositeData;
  * generation and enlarges the heap with each cycle. This class starts a concurrent cycle whenever the old generation
  * has grown by a fraction of its live size.
  *
- * <p>The cycle is requested by turning on G1's periodic collection for a moment. {@code System.gc()} could start a
- * cycle too, but must remain a full collection, which a node needs to measure a nearly full heap.
+ * <p>The cycle is requested by turning on G1's periodic collection for a moment. {@code System.gc()} is a full
+ * collection in a small heap.
  */
 final class G1CollectionPacer {
     private static final String PERIODIC_INTERVAL = "G1PeriodicGCInterval";
-    private static final String PERIODIC_CAUSE = "G1 Periodic Collection";
+    /** The causes of the first collection of a cycle. The node calls {@code System.gc()} to measure a nearly full heap. */
+    private static final Set<String> CYCLE_CAUSES = Set.of("G1 Periodic Collection", "System.gc()");
     /** The old generation may grow by this fraction of its live size, plus {@link #MIN_GROWTH_BYTES}. */
     private static final int GROWTH_DIVISOR = 10;
 
@@ -66,7 +68,7 @@ final class G1CollectionPacer {
             return;
         }
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        // Garbage in more than half of the heap would soon make the node measure the heap with a full collection.
+        // Garbage in more than half of the heap would soon make the node measure the heap with a collection.
         G1CollectionPacer pacer = new G1CollectionPacer(Math.min(heap.getInit(), heap.getMax() / 2));
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
@@ -78,9 +80,9 @@ final class G1CollectionPacer {
 
     private void onCollection(Notification collection, MemoryPoolMXBean oldGeneration, HotSpotDiagnosticMXBean jvm) {
         boolean beganCycle = isCycleRequested
-                && GarbageCollectionNotificationInfo.from((CompositeData) collection.getUserData())
-                        .getGcCause()
-                        .equals(PERIODIC_CAUSE);
+                && CYCLE_CAUSES.contains(
+                        GarbageCollectionNotificationInfo.from((CompositeData) collection.getUserData())
+                                .getGcCause());
         boolean isDue = afterCollection(oldGeneration.getUsage().getUsed(), beganCycle);
         if (isDue != isCycleRequested) {
             isCycleRequested = isDue;

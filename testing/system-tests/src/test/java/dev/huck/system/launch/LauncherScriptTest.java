@@ -391,6 +391,7 @@ class LauncherScriptTest {
                 run(folder, List.of("env", variable, root.resolve("bin/clone").toString())).out;
         assertEquals(g1, out.contains("UseG1GC"), out);
         assertEquals(young, out.contains("MaxNewSize"), out);
+        assertEquals(young, out.contains("+ExplicitGCInvokesConcurrent"), out);
         assertEquals(size, out.contains("MaxRAMPercentage=60"), out);
     }
 

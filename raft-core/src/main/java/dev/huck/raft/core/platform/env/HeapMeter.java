@@ -11,4 +11,9 @@ public interface HeapMeter {
 
     /** Runs a garbage collection, which may pause the process. */
     void collect();
+
+    /** @return whether the process keeps running during {@link #collect}, so that the data can grow meanwhile */
+    default boolean collectsConcurrently() {
+        return false;
+    }
 }

@@ -26,11 +26,17 @@ public final class HeapMonitor {
      */
     private static final int GC_INTERVAL_FACTOR = 20;
 
+    /** The same for a concurrent collection, which takes longer but stops no client. */
+    private static final int CONCURRENT_GC_INTERVAL_FACTOR = 3;
+    /** Above this usage, writes are refused without waiting for the result of a concurrent collection. */
+    private static final int URGENT_PERCENT = 88;
+
     private final HeapMeter heap;
     private final EventThread gcThread;
     private final LongSupplier clock;
 
     private volatile boolean full;
+    private volatile boolean isUrgent;
     private volatile boolean collecting;
     /** When the last garbage collection ended, and how long it took. */
     private volatile long collectedAt;
@@ -52,9 +58,9 @@ public final class HeapMonitor {
         this.collectedAt = clock.getAsLong();
     }
 
-    /** Whether the heap was full after the last garbage collection. Thread-safe. */
+    /** Whether the heap was full after the last garbage collection, or is too full to wait for the running one. Thread-safe. */
     public boolean wasFull() {
-        return full;
+        return full || isUrgent;
     }
 
     /**
@@ -64,15 +70,15 @@ public final class HeapMonitor {
      */
     public synchronized boolean isFull(long applied) {
         if (collecting) {
-            return full;
+            isUrgent = heap.collectsConcurrently() && heap.used() > heap.max() / 100 * URGENT_PERCENT;
+            return wasFull();
         }
+        long interval =
+                (heap.collectsConcurrently() ? CONCURRENT_GC_INTERVAL_FACTOR : GC_INTERVAL_FACTOR) * lastGcNanos;
         long since = clock.getAsLong() - collectedAt;
         boolean due = full
-                ? since
-                        > Math.max(
-                                applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS,
-                                GC_INTERVAL_FACTOR * lastGcNanos)
-                : heap.used() > heap.max() / 100 * (since >= GC_INTERVAL_FACTOR * lastGcNanos ? 75 : 80);
+                ? since > Math.max(applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS, interval)
+                : heap.used() > heap.max() / 100 * (since >= interval ? 75 : 80);
         if (due) {
             collecting = true;
             collectedIndex = applied;
@@ -98,7 +104,12 @@ public final class HeapMonitor {
                 LOG.info("the heap has free memory again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
             }
         }
-        full = now;
+        onCollected(now, began);
+    }
+
+    private synchronized void onCollected(boolean isFull, long began) {
+        full = isFull;
+        isUrgent = false;
         collectedAt = clock.getAsLong();
         lastGcNanos = collectedAt - began;
         collecting = false;

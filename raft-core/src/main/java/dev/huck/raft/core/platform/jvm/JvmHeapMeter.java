@@ -6,6 +6,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the old generation of the JVM's heap, or the whole heap with collectors that have no generations. */
 final class JvmHeapMeter implements HeapMeter {
@@ -13,6 +14,8 @@ final class JvmHeapMeter implements HeapMeter {
             // Young-generation pools have no usage threshold.
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();
+
+    private final @Nullable G1ConcurrentCollection concurrent = G1ConcurrentCollection.ifEnabled(this);
 
     @Override
     public long used() {
@@ -38,6 +41,15 @@ final class JvmHeapMeter implements HeapMeter {
 
     @Override
     public void collect() {
-        ManagementFactory.getMemoryMXBean().gc();
+        if (concurrent == null) {
+            ManagementFactory.getMemoryMXBean().gc();
+        } else {
+            concurrent.run();
+        }
+    }
+
+    @Override
+    public boolean collectsConcurrently() {
+        return concurrent != null;
     }
 }

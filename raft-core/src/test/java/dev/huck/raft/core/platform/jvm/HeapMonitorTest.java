@@ -35,6 +35,12 @@ class HeapMonitorTest {
         private volatile long alive;
         private int collections;
         private long pause;
+        private boolean isConcurrent;
+
+        @Override
+        public boolean collectsConcurrently() {
+            return isConcurrent;
+        }
 
         @Override
         public long used() {
@@ -98,6 +104,20 @@ class HeapMonitorTest {
         assertEquals(1, heap.collections);
         heap.alive = 81;
         assertTrue(isFull());
+    }
+
+    @Test
+    void heapThatFillsUpDuringAConcurrentCollectionCountsAsFullUntilItsEnd() {
+        heap.isConcurrent = true;
+        heap.alive = 40;
+        heap.garbage = 40;
+        assertFalse(watch.isFull(applied));
+        assertFalse(watch.isFull(applied));
+        heap.garbage = 50;
+        assertTrue(watch.isFull(applied));
+        assertTrue(watch.wasFull());
+        thread.run();
+        assertFalse(watch.wasFull());
     }
 
     @Test
