@@ -1,6 +1,7 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ record VersionReport(@Nullable SupportedVersions supported, int inUse) {
                 && version > 0
                 && (version < supported.machineMin() || version > supported.machineMax())) {
             throw new HuckException.Rejected("ERR " + who + " does not support the protocol and machine versions that"
-                    + " the cluster uses (see RAFT CONFIG): start it with the build that the others run");
+                    + " the cluster uses (see RAFT CONFIG): " + Configuration.UNSUPPORTED_VERSION_ADVICE);
         }
     }
 }

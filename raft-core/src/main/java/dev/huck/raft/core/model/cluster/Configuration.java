@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  *     support a newer version, and never lowered
  */
 public record Configuration(long index, List<Member> members, Settings settings, int machine) {
+    /** Versions do not tell an old build from another program. */
+    public static final String UNSUPPORTED_VERSION_ADVICE = "if the cluster runs another program, correct the node's"
+            + " --join or directory; otherwise start it with the build that the others run";
+
     /** The configuration without members, which a node has before it belongs to a cluster. */
     public static final Configuration EMPTY = new Configuration(0, List.of(), Settings.DEFAULT);
 
@@ -184,8 +188,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
         throw new HuckException.StartFailed(
                 "ERR the cluster uses version " + machine + " of the machine's commands, and this build "
                         + (machine > program.newest()
-                                ? "knows them up to " + program.newest()
-                                        + ": start it with the build that the others run"
+                                ? "knows them up to " + program.newest() + ": " + UNSUPPORTED_VERSION_ADVICE
                                 : "has dropped the versions before " + program.oldest() + ": first run a build that"
                                         + " supports both on all nodes, until RAFT CONFIG shows the newer version"),
                 null);

@@ -432,7 +432,7 @@ public final class MembershipRequestHandler {
             case NAME_TAKEN -> new HuckException.Rejected("ERR another member has the id or the address of " + who);
             case INCOMPATIBLE ->
                 new HuckException.Rejected("ERR " + who + " does not support the protocol and machine versions that"
-                        + " the cluster uses (see RAFT CONFIG): start it with the build that the others run");
+                        + " the cluster uses (see RAFT CONFIG): " + Configuration.UNSUPPORTED_VERSION_ADVICE);
             case SUPERSEDED -> new HuckException.Rejected("ERR a later membership change reverted this one");
             case UNFIT_VOTERS ->
                 new HuckException.Busy("BUSY too few of the resulting voters are available: "
