@@ -59,6 +59,7 @@ final class RatisServer {
     private final RaftPeerId self;
     private final Options options;
     private final RaftProperties properties;
+    private final Parameters parameters;
     private final RaftServer server;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
@@ -76,6 +77,7 @@ final class RatisServer {
         this.options = options;
         self = folder.name().peerId();
         properties = RatisSettings.of(options, listen, options.directory());
+        parameters = PeerSecretTls.parameters(options);
         if (machine.isOnDisk()) {
             RatisSettings.configureStateOnDisk(options, properties);
         }
@@ -83,6 +85,7 @@ final class RatisServer {
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setProperties(properties)
+                .setParameters(parameters)
                 .setStateMachineRegistry(id -> ReplicaIdentityFile.isDefaultGroup(id)
                         ? machine
                         : Objects.requireNonNull(machines.get(id), "this node has no replica of that group"))
@@ -131,7 +134,7 @@ final class RatisServer {
 
     /** Opens connections to other nodes, with a short timeout for requests. */
     RaftClientRpc newRpc(ClientId owner) {
-        return ClientFactory.cast(new GrpcFactory(new Parameters()))
+        return ClientFactory.cast(new GrpcFactory(parameters))
                 .newRaftClientRpc(owner, RatisSettings.withShortRequestTimeout(properties, options));
     }
 
@@ -193,7 +196,7 @@ final class RatisServer {
                     .orElseThrow(() -> new IOException(address + " belongs to no cluster")));
         } catch (StatusRuntimeException e) {
             // Ratis's other calls convert this gRPC exception themselves.
-            throw new IOException(address + " does not answer: " + e.getMessage(), e);
+            throw new IOException(address + " does not answer: " + rootMessage(e), e);
         }
     }
 
@@ -250,6 +253,7 @@ final class RatisServer {
                 .setRaftGroup(of)
                 .setLeaderId(leader)
                 .setProperties(properties)
+                .setParameters(parameters)
                 .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(
                         attempts, TimeDuration.valueOf(100, TimeUnit.MILLISECONDS)))
                 .build();

@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.Exposure;
 
 /**
  * Refuses the options and commands that the Ratis engine does not support, so that no user relies on them.
@@ -17,7 +18,9 @@ final class RatisUnsupportedFeatures {
         refuse(options.expect() > 0, "--expect; start one node alone, and the others with --join");
         refuse(options.discover().isPresent(), "--discover; name the members with --join");
         refuse(options.readmit(), "--readmit; remove the lost member, then join");
-        refuse(options.peerSecret().isPresent(), "--peer-secret; use --insecure in a network of the nodes' own");
+        refuse(
+                options.peerSecret().isPresent() && !Exposure.requiresSecret(options),
+                "--peer-secret-before none; stop all nodes, and start them with --peer-secret");
         refuse(options.tlsCert().isPresent(), "--tls-cert; let a proxy speak TLS");
         refuse(options.backend().isPresent(), "--backend; " + RATIS_OWNS_LOG);
         refuse(options.logTailBytes() != Options.builder().build().logTailBytes(), "--log-tail; " + RATIS_OWNS_LOG);

@@ -2,17 +2,14 @@ package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
+import dev.huck.raft.api.internal.PeerSecretKeys;
 import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerSecret {
     private static final Logger log = LoggerFactory.getLogger(PeerSecret.class);
 
-    /** Makes guessing the secret from an observed proof slow. Deriving a key takes about 0.3 s, once at startup. */
-    private static final int PBKDF2_ITERATIONS = 600_000;
-
-    /** Caches the derived keys, because several nodes in one process may share a secret. */
-    private static final ConcurrentHashMap<String, SecretKey> KEY_CACHE = new ConcurrentHashMap<>();
-
-    private static final byte[] SALT = "huck: nodes of one cluster".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEY_BITS = 256;
     private static final int MIN_RECOMMENDED_LENGTH = 16;
 
     /** The key of the current secret, followed by the key of the previous secret if there is one. */
@@ -57,15 +46,11 @@ public final class PeerSecret {
         warnOfWhitespace("--peer-secret", secret);
         warnOfWhitespace("--peer-secret-before", before);
         boolean required = Exposure.requiresSecret(options);
-        List<SecretKey> keys = new ArrayList<>(List.of(KEY_CACHE.computeIfAbsent(secret, PeerSecret::deriveKey)));
-        if (before != null && required) {
-            keys.add(KEY_CACHE.computeIfAbsent(before, PeerSecret::deriveKey));
-        }
         if (!required) {
             log.warn("accepting nodes without the peer secret, until this node is restarted without"
                     + " --peer-secret-before");
         }
-        return new PeerSecret(List.copyOf(keys), required);
+        return new PeerSecret(PeerSecretKeys.of(options), required);
     }
 
     /** A secret is not trimmed, because running nodes of earlier releases use it with its white space. */
@@ -75,15 +60,6 @@ public final class PeerSecret {
                     "the value of {} begins or ends with white space, which counts as part of the secret; all nodes"
                             + " need the same white space",
                     option);
-        }
-    }
-
-    private static SecretKey deriveKey(String secret) {
-        try {
-            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, PBKDF2_ITERATIONS, KEY_BITS));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java lacks PBKDF2WithHmacSHA256", e);
         }
     }
 
