@@ -1,9 +1,11 @@
 package dev.huck.server;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -59,6 +61,11 @@ final class ConfigChecker {
         }
         if (!Files.isWritable(there)) {
             throw invalid(Setting.DIR, "this user can't write into " + there);
+        }
+        try {
+            Providers.engine(options.engine(), directory).check(options);
+        } catch (HuckException e) {
+            throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""));
         }
     }
 

@@ -207,6 +207,21 @@ class SettingsPrinterTest {
     }
 
     @Test
+    void checkConfigRefusesADirectoryThatTheStartRefuses() throws IOException {
+        Files.writeString(Files.createDirectory(folder.resolve("home")).resolve("letter.txt"), "x");
+        assertEquals(2, run(Map.of(), "--check-config", "-d", folder + "/home"));
+        assertTrue(err.toString(UTF_8).contains("contains something else (letter.txt)"), err::toString);
+
+        Files.writeString(Files.createDirectory(folder.resolve("other")).resolve("engine"), "ratis\n");
+        assertEquals(2, run(Map.of(), "--check-config", "-d", folder + "/other"));
+        assertTrue(err.toString(UTF_8).contains("belongs to the engine 'ratis'"), err::toString);
+
+        Files.writeString(Files.createDirectories(folder.resolve("store/log")).resolve("unknown"), "x");
+        assertEquals(2, run(Map.of(), "--check-config", "-d", folder + "/store"));
+        assertTrue(err.toString(UTF_8).contains("none of the log stores"), err::toString);
+    }
+
+    @Test
     void checkConfigValidatesNamedFilesAndAddresses() throws IOException {
         Path text = Files.writeString(folder.resolve("text"), "x");
         Path file = Files.writeString(

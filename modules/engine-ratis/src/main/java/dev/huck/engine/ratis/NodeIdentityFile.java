@@ -65,17 +65,9 @@ final class NodeIdentityFile implements GroupIdentity {
      * @throws HuckException.StartFailed if the directory belongs to another engine, or the recorded address differs
      */
     static NodeIdentityFile open(Path directory, RatisMemberId newIdentity) throws IOException {
-        Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
-            refuseRaftEngineDirectory(directory);
+        List<String> lines = checkEngine(directory);
+        if (lines.isEmpty()) {
             return create(directory, newIdentity);
-        }
-        List<String> lines = read(file);
-        boolean hasGroups = lines.size() == 5 && lines.get(4).equals(GROUPS_LINE);
-        if ((lines.size() != 4 && !hasGroups)
-                || !lines.get(0).equals(RatisEngine.NAME)
-                || !lines.get(3).matches("created|joined|learner|staging")) {
-            throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
         }
         if (lines.get(2).equals("-")) {
             // No cluster knows this node yet, so it may take a new identity: a cluster may have refused its id or
@@ -91,8 +83,29 @@ final class NodeIdentityFile implements GroupIdentity {
                 name,
                 UUID.fromString(lines.get(2)),
                 JoinMode.valueOf(lines.get(3).toUpperCase(Locale.ROOT)));
-        identity.hasGroups = hasGroups;
+        identity.hasGroups = lines.size() == 5;
         return identity;
+    }
+
+    /**
+     * Returns the file's lines; none before the node's first start.
+     *
+     * @throws HuckException.StartFailed if the directory belongs to another engine
+     */
+    static List<String> checkEngine(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            refuseRaftEngineDirectory(directory);
+            return List.of();
+        }
+        List<String> lines = read(file);
+        boolean hasGroups = lines.size() == 5 && lines.get(4).equals(GROUPS_LINE);
+        if ((lines.size() != 4 && !hasGroups)
+                || !lines.get(0).equals(RatisEngine.NAME)
+                || !lines.get(3).matches("created|joined|learner|staging")) {
+            throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
+        }
+        return lines;
     }
 
     private static NodeIdentityFile create(Path directory, RatisMemberId name) throws IOException {

@@ -4,6 +4,9 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Engine;
+import dev.huck.raft.core.node.EngineResources;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -33,6 +36,17 @@ public final class RatisEngine implements Engine {
     @Override
     public boolean existsIn(Path directory) {
         return NodeIdentityFile.existsIn(directory);
+    }
+
+    @Override
+    public void check(Options options) {
+        RatisUnsupportedFeatures.refuse(options);
+        try {
+            NodeIdentityFile.checkEngine(options.directory());
+            FileSystemDisk.checkContents(NodeIdentityFile.dataDirectory(options.directory()));
+        } catch (IOException e) {
+            throw EngineResources.storageFailed(e);
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.huck.json.Machines;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.HuckException.StartFailed;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
@@ -282,7 +283,8 @@ class RatisNodeTest {
         Map<String, UnaryOperator<Options.Builder>> unsupported = Map.ofEntries(
                 Map.entry("--expect", options -> options.join("127.0.0.1:1").expect(3)),
                 Map.entry("--readmit", options -> options.join("127.0.0.1:1").readmit(true)),
-                Map.entry("--peer-secret", options -> options.peerSecret("secret")),
+                Map.entry("--peer-secret-before none", options -> options.peerSecret("secret")
+                        .peerSecretBefore("none")),
                 Map.entry("--tls-cert", options -> options.tlsCert(folder).tlsKey(folder)),
                 Map.entry("--backend", options -> options.backend("segment")),
                 Map.entry("--log-tail", options -> options.logTailBytes(1 << 20)),
@@ -296,6 +298,17 @@ class RatisNodeTest {
             assertTrue(manual.contains("`" + option + "`"), option);
         });
         assertFalse(Files.exists(folder.resolve("a")), "a refused start leaves nothing");
+    }
+
+    @Test
+    void checkRefusesWhatTheStartRefuses() throws Exception {
+        RatisEngine engine = new RatisEngine();
+        engine.check(options("ratis", "a").build());
+        Files.createFile(Files.createDirectory(folder.resolve("a")).resolve("node"));
+        Options options = options("ratis", "a").build();
+        String refusal =
+                assertThrows(HuckException.class, () -> engine.check(options)).getMessage();
+        assertTrue(refusal.contains("belongs to the engine 'raft'"), refusal);
     }
 
     @Test

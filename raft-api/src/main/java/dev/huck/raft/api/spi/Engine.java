@@ -39,6 +39,15 @@ public interface Engine {
     Node open(Options options, Supplier<? extends Machine> machine);
 
     /**
+     * Looks for reasons why {@link #open} would refuse the options or their directory. Changes nothing, takes no lock and
+     * reads no log, so it may be called while the node runs.
+     *
+     * @param options the options
+     * @throws HuckException.StartFailed with the message of {@link #open}; by default never
+     */
+    default void check(Options options) {}
+
+    /**
      * Whether a directory contains a node of this engine. Decides which engine is used if the options name none.
      *
      * @param directory may not exist

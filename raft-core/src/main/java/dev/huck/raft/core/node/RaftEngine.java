@@ -1,5 +1,6 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
@@ -8,9 +9,15 @@ import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.jvm.Slf4jProviderCheck;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.replica.recovery.NodeStartup;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +52,25 @@ public final class RaftEngine implements Engine {
     @Override
     public boolean isComplete() {
         return Providers.all(LogStoreProvider.class).stream().anyMatch(LogStoreProvider::isDurable);
+    }
+
+    @Override
+    public void check(Options options) {
+        Path directory = options.directory();
+        try {
+            FileSystemDisk.checkContents(directory);
+            ProductionEnvironment.logStoreIn(directory.resolve(LogFolder.NAME));
+            NodeFile.NodeRecordCopies copies = NodeFile.readCopies(new ReadOnlyDisk(directory));
+            if (copies != null) {
+                NodeRecord record = copies.newest();
+                if (record == null) {
+                    throw new HuckException.StartFailed("ERR " + NodeFile.LOST, null);
+                }
+                NodeStartup.checkOptions(options, record, copies.hasGroups());
+            }
+        } catch (IOException e) {
+            throw EngineResources.storageFailed(e);
+        }
     }
 
     @Override

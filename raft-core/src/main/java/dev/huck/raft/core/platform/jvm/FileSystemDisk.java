@@ -91,10 +91,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
                 checkUsable(directory.toAbsolutePath());
             }
             Path real = LogDirectory.make(directory, ownerOnly(directory, "rwx------"));
-            checkBelongsToNode(real);
-            for (String name : NODE_FILES) {
-                checkUsable(real.resolve(name));
-            }
+            checkContents(real);
             return real;
         } catch (FileAlreadyExistsException e) {
             throw new StartFailed(
@@ -103,6 +100,21 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             throw new StartFailed("ERR " + IoErrors.describe(e), e);
         } catch (IOException e) {
             throw new StartFailed("ERR the directory " + directory + " can't be used: " + IoErrors.describe(e), e);
+        }
+    }
+
+    /**
+     * Checks without a change that a node could use a directory.
+     *
+     * @throws StartFailed if the directory has something else
+     */
+    public static void checkContents(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            checkUsable(directory);
+            checkBelongsToNode(directory);
+            for (String name : NODE_FILES) {
+                checkUsable(directory.resolve(name));
+            }
         }
     }
 

@@ -79,18 +79,7 @@ public final class NodeStartup {
                     boot,
                     options.durability());
         }
-        if (file.hasGroups() && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
-            throw new HuckException.StartFailed(
-                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
-                            + ": omit --protocol-max",
-                    null);
-        }
-        if (options.id().isPresent() && !options.id().get().equals(record.nodeId())) {
-            throw new HuckException.StartFailed(
-                    "ERR this directory belongs to node '" + record.nodeId() + "', not '"
-                            + options.id().get() + "': omit --id, or choose another directory",
-                    null);
-        }
+        checkOptions(options, record, file.hasGroups());
         DataLossCause loss = detectLoss(record, boot, log);
         // Also start a new incarnation if the node knows no peers: then no peer has a recorded incarnation that a copy
         // could overtake.
@@ -109,6 +98,22 @@ public final class NodeStartup {
             UnusedClusterMarker.removeMarker(environment.disk());
         }
         return record;
+    }
+
+    /** Refuses options that contradict the node file. */
+    public static void checkOptions(Options options, NodeRecord record, boolean hasGroups) {
+        if (hasGroups && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
+            throw new HuckException.StartFailed(
+                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
+                            + ": omit --protocol-max",
+                    null);
+        }
+        if (options.id().isPresent() && !options.id().get().equals(record.nodeId())) {
+            throw new HuckException.StartFailed(
+                    "ERR this directory belongs to node '" + record.nodeId() + "', not '"
+                            + options.id().get() + "': omit --id, or choose another directory",
+                    null);
+        }
     }
 
     /** Returns the reason why this node may have lost entries that it acknowledged, or {@code NONE}. */
