@@ -27,6 +27,9 @@ public final class DefaultLogConfigurator extends ContextAwareBase implements Co
             loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
             // Ratis logs each of its settings, and a warning for every retry.
             loggers.getLogger("org.apache.ratis").setLevel(Level.ERROR);
+            loggers.getLogger(Logger.ROOT_LOGGER_NAME)
+                    .iteratorForAppenders()
+                    .forEachRemaining(appender -> appender.addFilter(new RatisLifecycleFilter()));
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
