@@ -183,8 +183,10 @@ final class ReplicaFolders {
         boolean isKept = isSuperseded;
         try (NodeEnvironment folder = node.environment().openReplicaFolder(name)) {
             ReplicaIdentity identity = ReplicaFile.read(folder.disk());
-            isKept |= identity != null
-                    && identity.homeClusterId() != node.home().node().status().clusterId();
+            // Ratis reports no cluster id while its term changes, or after its node was removed.
+            long home = node.home().node().status().clusterId();
+            isKept |=
+                    identity != null && home != 0 && identity.homeClusterId() != 0 && identity.homeClusterId() != home;
             if (!isKept) {
                 ReplicaFile.delete(folder.disk());
             }
