@@ -88,6 +88,9 @@ public interface ReplicatedMachine {
      */
     void onLeaderChanged(@Nullable String leader);
 
+    /** Reports whether the newest configuration lacks this node, which then receives no more entries. */
+    default void onMembershipChanged(boolean isRemoved) {}
+
     /**
      * Passes the leader's reply to a forwarded command on to the client.
      *

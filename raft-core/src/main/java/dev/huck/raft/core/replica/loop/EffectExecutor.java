@@ -122,6 +122,10 @@ final class EffectExecutor implements RaftEffect.Handler {
         group.registration.configurationChanged(configuration);
         group.settings.warnIfOverridden(configuration);
         group.writer.setDurability(configuration.settings().durability());
+        // The clients of a replica that leaves its group are routed to another replica.
+        if (group.host.environment().replica() == null) {
+            group.machine.onMembershipChanged(ClientRequestProcessor.isRemoved(configuration, group.raft.storeId()));
+        }
     }
 
     @Override

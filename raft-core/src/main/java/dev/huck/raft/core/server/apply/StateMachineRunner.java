@@ -286,6 +286,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     @Override
+    public void onMembershipChanged(boolean isRemoved) {
+        parts.pubSub.setRemoved(isRemoved);
+    }
+
+    @Override
     public void relayReply(ClientRequest operation, long index, byte[] reply) {
         inbox.execute(() -> parts.replyScheduler.onLeaderReply((QueuedClientCommand) operation, index, reply));
     }

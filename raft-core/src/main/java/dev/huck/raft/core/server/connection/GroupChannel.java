@@ -399,6 +399,8 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     public void changeSubscriptions(Consumer<ClientSubscriptions> task, Command command) {
         if (SingleReplyConnection.includes(connection)) {
             error("ERR '" + command.name() + "' needs a connection to the node's port");
+        } else if (context.pubSub().isRemoved() && command.name().matches("[ps]?subscribe")) {
+            error("CLUSTERDOWN this node is not a member of the cluster, and gets no messages: use another node");
         } else {
             subscriptions.change(task, command);
         }

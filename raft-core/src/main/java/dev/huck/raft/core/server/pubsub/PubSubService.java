@@ -15,6 +15,7 @@ public final class PubSubService {
     private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
     private final Executor machineThread;
     private volatile boolean monitored;
+    private volatile boolean isRemoved;
     private volatile PubSubService scriptMonitors = this;
     private @Nullable HostPort lastLeader;
 
@@ -32,6 +33,19 @@ public final class PubSubService {
         ByteBuffer name = ByteBuffer.wrap(channel.getBytes(StandardCharsets.UTF_8));
         machineThread.execute(() -> subscriptions.addListener(name, listener));
         return () -> machineThread.execute(() -> subscriptions.removeListener(name, listener));
+    }
+
+    /** Disconnects the subscribers when this node is removed from its cluster, so that they connect to another node. */
+    public void setRemoved(boolean removed) {
+        isRemoved = removed;
+        if (removed) {
+            machineThread.execute(subscriptions::disconnectSubscribers);
+        }
+    }
+
+    /** Whether this node is no member, and so gets no messages. */
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     /** Whether a client has sent {@code MONITOR}. */

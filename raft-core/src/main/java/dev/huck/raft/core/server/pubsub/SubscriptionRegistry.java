@@ -234,13 +234,17 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         publishedInEntry = 0;
         if (index > deliveredIndex) {
             applied(index);
-            all.values().stream()
-                    .flatMap(names -> names.values().stream())
-                    .flatMap(Set::stream)
-                    .collect(Collectors.toSet())
-                    .forEach(Subscriber::onMessagesMissed);
+            disconnectSubscribers();
             listeners.values().forEach(some -> some.forEach(each -> notifyListener(each, MessageListener::missed)));
         }
+    }
+
+    void disconnectSubscribers() {
+        all.values().stream()
+                .flatMap(names -> names.values().stream())
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet())
+                .forEach(Subscriber::onMessagesMissed);
     }
 
     /**
