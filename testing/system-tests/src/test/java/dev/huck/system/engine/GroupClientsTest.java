@@ -233,6 +233,8 @@ class GroupClientsTest {
         Object id = client.call("CLIENT", "ID");
         client.send("BLPOP", "list", 0);
         awaitBlocked("g", 1);
+        Await.until("the client's node to count the pop", () -> String.valueOf(neighbour.call("INFO", "clients"))
+                .contains("\nblocked_clients:1"));
         other.call("RPUSH", "list", "a");
         assertEquals(List.of("list", "a"), client.receive());
 

@@ -285,10 +285,11 @@ class ShardsTest {
 
     @Test
     void slowLogHasTheCommandsOfTheShards() throws IOException {
+        local.call("CLIENT", "SETNAME", "tortoise");
         assertEquals(
                 "[OK, OK, null]", pipeline(local, "SLOWLOG RESET", "CONFIG SET slowlog-log-slower-than 0", "GET slow"));
         String log = String.valueOf(local.call("SLOWLOG", "GET", -1));
         assertEquals("OK", local.call("CONFIG", "SET", "slowlog-log-slower-than", 10_000));
-        assertTrue(log.contains("[GET, slow]"), log);
+        assertTrue(log.matches(".*\\[GET, slow], [^ ]+, tortoise].*"), log);
     }
 }

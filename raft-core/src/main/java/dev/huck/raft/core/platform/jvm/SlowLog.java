@@ -34,8 +34,10 @@ public final class SlowLog {
      * @param seconds when it ran, since the epoch
      * @param words the command, shortened
      * @param remote its client's address
+     * @param name its client's name; empty for none
      */
-    public record SlowLogEntry(long number, long seconds, long micros, List<byte[]> words, String remote) {}
+    public record SlowLogEntry(
+            long number, long seconds, long micros, List<byte[]> words, String remote, String name) {}
 
     /** Makes another log take all further commands, so that a node has one log for all its shards. */
     void redirectTo(SlowLog other) {
@@ -53,16 +55,17 @@ public final class SlowLog {
      *
      * @param nanos how long it took
      * @param wallNanos the wall clock
-     * @param client its address
+     * @param remote its client's address
+     * @param name its client's name
      */
-    public void add(Command command, long nanos, long wallNanos, Object client) {
-        target.append(command, nanos, wallNanos, client);
+    public void add(Command command, long nanos, long wallNanos, String remote, String name) {
+        target.append(command, nanos, wallNanos, remote, name);
     }
 
-    private void append(Command command, long nanos, long wallNanos, Object client) {
+    private void append(Command command, long nanos, long wallNanos, String remote, String name) {
         synchronized (entries) {
             long seconds = wallNanos / 1_000_000_000L;
-            entries.addFirst(new SlowLogEntry(last++, seconds, nanos / 1_000, words(command), client.toString()));
+            entries.addFirst(new SlowLogEntry(last++, seconds, nanos / 1_000, words(command), remote, name));
             while (entries.size() > maxEntries) {
                 entries.removeLast();
             }

@@ -94,7 +94,8 @@ final class DiagnosticCommands {
         reply.array(entries.size());
         for (SlowLog.SlowLogEntry entry : entries) {
             // The client's name is left empty, because only the connection's own thread knows it.
-            reply.value(List.of(entry.number(), entry.seconds(), entry.micros(), entry.words(), entry.remote(), ""));
+            reply.value(List.of(
+                    entry.number(), entry.seconds(), entry.micros(), entry.words(), entry.remote(), entry.name()));
         }
     }
 

@@ -444,7 +444,7 @@ public final class ClientSession
 
     @Override
     public boolean isBlockedInGroup() {
-        return home.isBlocked();
+        return home.isBlocked() || (!selectedGroup.equals(context.group().name()) && channels.isBlocked());
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class ConnectionRegistry {
 
     /** The view that the registry has of one client. */
     interface RegisteredClient {
-        /** Whether a command of the client is blocked in this group; other groups count their own. Thread-safe. */
+        /** Whether a command of the client is blocked in this group or in one that it has selected; shards count their own. Thread-safe. */
         boolean isBlockedInGroup();
 
         /** Returns the client's subscriptions and transaction. Thread-safe. */

@@ -78,7 +78,12 @@ public final class CommandLatencyRecorder {
             if (command != null
                     && operation.replies.term == 0
                     && !PartTag.unwrap(command).name().equals(SessionTag.ENGINE)) {
-                slowLog.add(PartTag.unwrap(command), nanos, environment.wallNanos(), operation.replies);
+                slowLog.add(
+                        PartTag.unwrap(command),
+                        nanos,
+                        environment.wallNanos(),
+                        operation.replies.toString(),
+                        operation.replies.clientName());
             }
         }
     }

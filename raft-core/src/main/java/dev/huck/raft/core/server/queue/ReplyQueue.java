@@ -473,6 +473,11 @@ public final class ReplyQueue {
         return bytes;
     }
 
+    /** Returns the name that the client has set for its connection; empty for none. */
+    String clientName() {
+        return connection.name();
+    }
+
     @Override
     public String toString() {
         return connection.remote();
