@@ -15,6 +15,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.io.DataInput;
 import java.io.IOException;
@@ -245,6 +246,7 @@ class StormTest {
     /** A state machine that throws a {@code NullPointerException} at a chosen step of every command. */
     private static final class ThrowingMachine extends WordCountMachine {
         private final String where;
+        private boolean isDue;
 
         ThrowingMachine(String where) {
             this.where = where;
@@ -257,8 +259,20 @@ class StormTest {
                 case "write" -> applier.write(context -> fail(), Reply::text);
                 case "reply" -> applier.write(context -> 1, (reply, one) -> reply.text(fail()));
                 case "read" -> applier.read(context -> fail(), Reply::text);
+                case "tick" -> applier.write(context -> isDue = true, (reply, due) -> reply.ok());
                 default -> applier.write((context, same, reply) -> reply.text(fail()), command);
             }
+        }
+
+        @Override
+        public long nextTick() {
+            return isDue ? 0 : Long.MAX_VALUE;
+        }
+
+        @Override
+        public void tick(WriteContext context) {
+            isDue = false;
+            fail();
         }
 
         private static String fail() {
@@ -267,7 +281,7 @@ class StormTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"route", "write", "reply", "read", "table"})
+    @ValueSource(strings = {"route", "write", "reply", "read", "table", "tick"})
     void commandThatThrowsOnEveryNodeIsDetected(String where) {
         Storm storm = Storm.of(() -> new ThrowingMachine(where))
                 .commands(StormTest::words)

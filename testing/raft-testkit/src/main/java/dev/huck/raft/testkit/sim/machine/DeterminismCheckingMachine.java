@@ -235,7 +235,12 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     @Override
     public void tick(WriteContext context) throws IOException {
         beforeApply(context);
-        machine.tick(context);
+        try {
+            machine.tick(context);
+        } catch (RuntimeException e) {
+            agreement.failed("tick", e);
+            throw e;
+        }
         applied(context, "tick", "");
     }
 
