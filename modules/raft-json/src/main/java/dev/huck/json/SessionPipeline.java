@@ -343,7 +343,9 @@ final class SessionPipeline {
         String name = call.command.name();
         return mayBeExecuted
                 ? new HuckException.OutcomeUnknown("UNKNOWN '" + name + "' may have been executed once: " + reason)
-                : new HuckException.Busy("BUSY '" + name + "' was not executed: " + reason);
+                : new HuckException.Busy("BUSY '" + name + "' was not executed: "
+                        // A read has no effect, whatever became of its last attempt.
+                        + reason.replaceFirst("^UNKNOWN (.*?)(: the command may have been executed.*)?$", "$1"));
     }
 
     private void planAttempts(List<Runnable> attempts) {

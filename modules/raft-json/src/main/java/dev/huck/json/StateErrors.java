@@ -84,6 +84,14 @@ final class StateErrors {
         for (int i = failure.getPath().size() - 1; i >= 0; i--) {
             JsonMappingException.Reference step = failure.getPath().get(i);
             Class<?> owner = owner(step);
+            if (owner != null && failure instanceof ValueInstantiationException) {
+                return misfit(
+                        owner,
+                        step.getFieldName(),
+                        whyUnreadable(failure) + ". Let the constructor accept the"
+                                + " stored data, and check new data in the write instead",
+                        failure);
+            }
             if (owner != null) {
                 return doesNotFit(owner, step.getFieldName(), whyUnreadable(failure), failure);
             }
@@ -102,11 +110,19 @@ final class StateErrors {
     }
 
     static IOException doesNotFit(Class<?> owner, String field, String why, Exception cause) {
-        String name = owner.getSimpleName();
+        return misfit(
+                owner,
+                field,
+                why + ". Undo the change, and add a field with another name for the new type. To drop the data,"
+                        + " remove the old field and mark " + owner.getSimpleName() + " with @JsonIgnoreProperties(\""
+                        + field + "\")",
+                cause);
+    }
+
+    private static IOException misfit(Class<?> owner, String field, String explanation, Exception cause) {
         return new IOException(
-                "the snapshot's value of the field " + name + "." + field + " does not fit this program: " + why
-                        + ". Undo the change, and add a field with another name for the new type. To drop the data,"
-                        + " remove the old field and mark " + name + " with @JsonIgnoreProperties(\"" + field + "\")",
+                "the snapshot's value of the field " + owner.getSimpleName() + "." + field
+                        + " does not fit this program: " + explanation,
                 cause);
     }
 

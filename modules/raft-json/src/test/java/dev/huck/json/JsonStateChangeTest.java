@@ -124,7 +124,6 @@ class JsonStateChangeTest {
             caseless | ["a","A"]                   | Fields.caseless | only 1 of its 2
             items    | {"01":{}}                   | Fields.items    | the key "01"
             items    | {"1":{"count":null}}        | Item.count      | null would become
-            items    | {"1":{"count":-1}}          | Fields.items    | the constructor of Item
             items    | {"1":{"colour":1}}          | Item.colour     | @Formerly("colour")
             total    | 1                           | Fields.total    | @Formerly("total")
             """)
@@ -134,6 +133,15 @@ class JsonStateChangeTest {
                 "field " + name,
                 why,
                 "@JsonIgnoreProperties(");
+    }
+
+    @Test
+    void valueThatAConstructorRefusesGetsAdviceAboutThatConstructor() {
+        assertSays(
+                assertThrows(IOException.class, () -> read("items", "{\"1\":{\"count\":-1}}")),
+                "field Fields.items",
+                "the constructor of Item",
+                "Let the constructor accept the stored data");
     }
 
     @Test

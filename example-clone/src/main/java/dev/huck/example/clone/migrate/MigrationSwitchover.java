@@ -127,7 +127,7 @@ final class MigrationSwitchover {
                 return statuses;
             } else if (System.nanoTime() - start > CATCH_UP_TIMEOUT.toNanos()) {
                 throw new MigrationException("the cluster is still " + MigrationProgressPrinter.count(behind, "byte")
-                        + " behind: follow has to be running, and up to date");
+                        + " behind: follow has to be running, and up to date. If it has stopped, its output says why");
             }
             Thread.sleep(POLL_INTERVAL_MILLIS);
         }

@@ -29,6 +29,8 @@ final class StallWatchdog {
     private boolean wasLeader;
     private boolean isMissingEntries;
     private long nextMissingWarningAt;
+    private long checkedAt;
+    private long resumedAt;
 
     /** The stall state of one component of this node: the disk or the state machine. */
     private final class ComponentStall {
@@ -40,8 +42,8 @@ final class StallWatchdog {
             this.part = part;
         }
 
-        void check(long nanos, long limit) {
-            if (nanos > limit) {
+        void check(long nanos, long runningNanos, long limit) {
+            if (nanos > limit && (stalled || runningNanos > limit)) {
                 longest = nanos;
                 if (!stalled) {
                     stalled = true;
@@ -80,8 +82,12 @@ final class StallWatchdog {
     void check(Raft raft, boolean leads, long now) {
         Configuration configuration = raft.configuration();
         long limit = configuration.settings().electionMaxNanos();
-        disk.check(raft.diskStalledNanos(), limit);
-        machine.check(raft.machineStalledNanos(), limit);
+        if (now - checkedAt > 2 * limit) {
+            resumedAt = now; // The whole process or this thread did not run, for which no component is to blame.
+        }
+        checkedAt = now;
+        disk.check(raft.diskStalledNanos(), now - resumedAt, limit);
+        machine.check(raft.machineStalledNanos(), now - resumedAt, limit);
         checkMissingEntries(raft, now);
         if (!leads) {
             wasLeader = false;

@@ -101,6 +101,20 @@ class StallWatchdogTest {
     }
 
     @Test
+    void pauseOfTheProcessIsNotBlamedOnTheDisk() {
+        Raft raft = core(1);
+        raft.effects();
+        raft.step(now, new RaftEvent.Persisted(Long.MAX_VALUE));
+        raft.effects();
+        pass(raft, MILLIS, false);
+        pass(raft, 10 * LIMIT, false);
+        pass(raft, LIMIT, false);
+        assertEquals(List.of(), events);
+        pass(raft, MILLIS, false);
+        assertEquals(List.of(new NodeEvent.StallBegan("disk")), events);
+    }
+
+    @Test
     void hungDiskIsReportedOnceAndSoIsItsRecovery() {
         Raft raft = core(1);
         raft.effects();
