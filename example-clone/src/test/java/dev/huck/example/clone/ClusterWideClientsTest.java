@@ -145,16 +145,22 @@ class ClusterWideClientsTest {
                 RespTestClient other = connect(1)) {
             String address = "127.0.0.1:" + first.getLocalPort();
             assertEquals("OK", admin.call("CLIENT", "KILL", address));
-            assertEquals(-1, first.getInputStream().read());
+            awaitClosed(first, admin, 2);
             String refusal = String.valueOf(admin.call("CLIENT", "KILL", "ADDR", address));
             assertTrue(refusal.contains("clients of several nodes have this address"), refusal);
 
             assertEquals(1L, other.call("CLIENT", "KILL", "ADDR", address));
-            assertEquals(-1, second.getInputStream().read());
+            awaitClosed(second, admin, 1);
             assertEquals(0L, admin.call("CLIENT", "KILL", "ADDR", address, "TYPE", "pubsub"));
             assertEquals(1L, admin.call("CLIENT", "KILL", "ADDR", address, "TYPE", "normal"));
-            assertEquals(-1, third.getInputStream().read());
+            awaitClosed(third, admin, 0);
         }
+    }
+
+    private static void awaitClosed(Socket socket, RespTestClient admin, int left) throws IOException {
+        assertEquals(-1, socket.getInputStream().read());
+        String field = " addr=127.0.0.1:" + socket.getLocalPort() + " ";
+        await().until(() -> ((String) admin.call("CLIENT", "LIST")).split(field, -1).length == left + 1);
     }
 
     private Socket connectFrom(int localPort, int node) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.command.memory.HeapSizeProposer;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
@@ -193,11 +194,12 @@ class MemoryGuardTest {
 
         node.line("FLUSHALL");
         assertRefused(node.send("EVAL", "for i = 1, 1e5 do redis.call('rpush', 'k', ('x'):rep(900)) end", 0));
-        assertTrue(machine.database().estimatedBytes() <= HEAP / 8 * 5 + 1_000);
+        assertTrue(machine.database().estimatedBytes() <= HEAP / 2 + 1_000);
     }
 
     @Test
     void scriptsThatFillTheHeapEitherFinishOrAreRefusedBeforeTheirFirstWrite() {
+        node.version(CommandVersionGate.NODE_LIMITS_VERSION);
         String script = "for i = 1, 30 do redis.call('rpush', 'k', ('x'):rep(9000)) end return 1";
         int finished = 0;
         Result reply;
@@ -207,6 +209,10 @@ class MemoryGuardTest {
         assertRefused(reply);
         assertEquals(30 * finished, node.line("LLEN k").asLong());
         assertTrue(machine.database().estimatedBytes() > HEAP / 2);
+
+        node.line("FLUSHALL");
+        assertRefused(node.send("EVAL", "for i = 1, 1e5 do redis.call('rpush', 'k', ('x'):rep(900)) end", 0));
+        assertTrue(machine.database().estimatedBytes() <= HEAP / 8 * 5 + 1_000);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.huck.harness.Await;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import java.io.IOException;
@@ -57,6 +58,7 @@ class PeerSecretTlsTest {
                     .build();
             try (Node second = Node.open(rotated, RatisNodeTest.CounterState::machine)) {
                 assertEquals(2, sendCommand(second, "add"));
+                Await.until("two voters", () -> RatisTestNodes.voters(second) == 2);
             }
         }
     }

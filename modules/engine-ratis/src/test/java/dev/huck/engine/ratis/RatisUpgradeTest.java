@@ -361,7 +361,7 @@ class RatisUpgradeTest {
     void programWithoutTheVersionInUseCannotJoinOrBeAdded() throws Exception {
         assertEquals(1, sendCommand(start("a", OLD), "add"));
         String refusal = failedJoin("b", NEW);
-        assertTrue(refusal.contains(INCOMPATIBLE), refusal);
+        assertTrue(refusal.contains(INCOMPATIBLE) && refusal.contains("another program"), refusal);
         RatisTestNodes.assertRejected(
                 INCOMPATIBLE,
                 node("a"),
