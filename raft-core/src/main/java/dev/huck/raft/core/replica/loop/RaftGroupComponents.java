@@ -137,7 +137,15 @@ final class RaftGroupComponents {
         this.inboundLimiter =
                 new InboundMessageLimiter(limits.windowMemory(), host.budget().limit());
         this.snapshotCoordinator = new SnapshotCoordinator(
-                environment, options, snapshots, host.files(), limits.chunkBytes(), machine, mailbox::post, batches);
+                environment,
+                options,
+                known.storeId(),
+                snapshots,
+                host.files(),
+                limits.chunkBytes(),
+                machine,
+                mailbox::post,
+                batches);
         RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
         this.startupEvents = log.events();
         this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);

@@ -6,6 +6,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -41,6 +42,8 @@ final class SnapshotCoordinator {
     private final ByteRateLimiter throttle;
 
     private final Options options;
+    /** This node's store id. */
+    private final long self;
 
     /** The reads of peers that wait until a state on disk has been written out. */
     private final List<RaftEffect.ReadSnapshotChunk> pendingReads = new ArrayList<>();
@@ -52,11 +55,12 @@ final class SnapshotCoordinator {
     /** Whether the snapshot that is being taken is only a marker. */
     private boolean isCapturingMarker;
 
-    private long intervalBytes;
+    private final SnapshotInterval interval;
 
     SnapshotCoordinator(
             NodeEnvironment environment,
             Options options,
+            long self,
             SnapshotStore files,
             EventThread fileThread,
             int chunkBytes,
@@ -65,7 +69,8 @@ final class SnapshotCoordinator {
             Executor loop) {
         long bytesPerSecond = options.snapshotBytesPerSecond();
         this.options = options;
-        this.intervalBytes = options.snapshotIntervalBytes(files.newestBytes());
+        this.interval = new SnapshotInterval(options, files.newestBytes());
+        this.self = self;
         this.environment = environment;
         this.throttle = new ByteRateLimiter(bytesPerSecond);
         this.files = files;
@@ -82,10 +87,11 @@ final class SnapshotCoordinator {
 
     /** Tells the consensus core if the newest snapshot calls for another interval. Called only on the event-loop thread. */
     private void updateInterval() {
-        long bytes = options.snapshotIntervalBytes(files.newestBytes());
-        if (bytes != intervalBytes) {
-            intervalBytes = bytes;
-            events.accept(new RaftEvent.SnapshotIntervalChanged(bytes));
+        SnapshotInfo newest = files.newest();
+        List<Member> members =
+                newest == null ? List.of() : newest.configuration().members();
+        if (interval.update(files.newestBytes(), members, self)) {
+            events.accept(new RaftEvent.SnapshotIntervalChanged(interval.bytes()));
         }
     }
 
