@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.raft.api.CommandException;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.coordination.feature.CommandVersions;
