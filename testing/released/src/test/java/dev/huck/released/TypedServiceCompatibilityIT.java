@@ -167,7 +167,9 @@ class TypedServiceCompatibilityIT {
                             client.call("RAFT", "SESSION", "DO", session, 1, 1, "CANCEL", 1));
                 }
             }
-            Thread.sleep(2_500); // The nodes run a divergence check once a second.
+            if (engine == Engine.HUCK) {
+awaitDigestComparisons(updated, layout);
+}
             assertNodesAgree(cluster, layout);
 
             for (NodeProcess node : cluster.others(updated)) {
@@ -186,6 +188,18 @@ class TypedServiceCompatibilityIT {
         try (RespTestClient client = layout.connect(node)) {
             return client.pipelineWithRetry(List.<Object[]>of(words)).get(0);
         }
+    }
+
+    /** Waits for two more digests of both other nodes, because the first of each may be older than the last write. */
+    private static void awaitDigestComparisons(NodeProcess node, Layout layout) throws Exception {
+        long before = matchedDigests(node, layout);
+        Await.until("the nodes' digests to match", () -> matchedDigests(node, layout) >= before + 4);
+    }
+
+    private static long matchedDigests(NodeProcess node, Layout layout) throws Exception {
+        List<?> stats = (List<?>) ask(node, layout, "RAFTSTATS");
+        int name = stats.indexOf("digests_matched");
+        return name < 0 ? 0 : Long.parseLong(stats.get(name + 1).toString());
     }
 
     private static void assertNodesAgree(ClusterProcesses cluster, Layout layout) throws Exception {

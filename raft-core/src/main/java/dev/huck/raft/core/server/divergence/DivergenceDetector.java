@@ -44,7 +44,8 @@ public final class DivergenceDetector {
     private final Map<Long, StateDivergence> reportedByPeer = new TreeMap<>();
 
     private @Nullable DivergenceSearch inquiry;
-    private long lastRequestId;
+    private Runnable onMatch = () -> {};
+private long lastRequestId;
     private boolean isStopped;
     private boolean slowsDownWhenIdle;
 
@@ -143,6 +144,11 @@ public final class DivergenceDetector {
         slowsDownWhenIdle = true;
     }
 
+    /** Sets a task that runs whenever a member's digest equals this node's. Call before starting. */
+    public void onMatch(Runnable task) {
+        onMatch = task;
+    }
+
     private void scheduleReport(long delayNanos) {
         inbox.schedule(delayNanos, this::broadcastDigest);
     }
@@ -213,6 +219,7 @@ public final class DivergenceDetector {
         }
         long peer = report.storeId();
         if (digest.at(report.index()) == report.digest()) {
+            onMatch.run();
             reportedByPeer.remove(peer);
         } else if (inquiry == null && !isSettled(reportedByPeer.get(peer))) {
             begin(report.index());
