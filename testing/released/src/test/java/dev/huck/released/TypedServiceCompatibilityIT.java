@@ -168,8 +168,8 @@ class TypedServiceCompatibilityIT {
                 }
             }
             if (engine == Engine.HUCK) {
-awaitDigestComparisons(updated, layout);
-}
+                awaitDigestComparisons(updated, layout);
+            }
             assertNodesAgree(cluster, layout);
 
             for (NodeProcess node : cluster.others(updated)) {

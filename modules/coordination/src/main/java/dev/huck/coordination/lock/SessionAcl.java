@@ -1,6 +1,5 @@
 package dev.huck.coordination.lock;
 
-import dev.huck.raft.api.CommandException;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.coordination.feature.CommandVersions;
@@ -8,6 +7,7 @@ import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Permission;

@@ -24,14 +24,7 @@ class FollowWithLettuceTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new).options(options -> options.backend("memory"));
 
-    private enum Keyword implements ProtocolKeyword {
-        FOLLOW;
-
-        @Override
-        public byte[] getBytes() {
-            return name().getBytes(StandardCharsets.US_ASCII);
-        }
-    }
+    private static final ProtocolKeyword FOLLOW = () -> "FOLLOW".getBytes(StandardCharsets.US_ASCII);
 
     @Test
     void conditionalChangeAndDeletionAreDecoded() throws InterruptedException {
@@ -44,8 +37,7 @@ class FollowWithLettuceTest {
                     changes.add(push.getContent(StringCodec.UTF8::decodeValue).get(1)));
             CommandArgs<String, String> arguments =
                     new CommandArgs<>(StringCodec.UTF8).add("/key").add("AFTER").add(0);
-            Future<String> end =
-                    connection.async().dispatch(Keyword.FOLLOW, new StatusOutput<>(StringCodec.UTF8), arguments);
+            Future<String> end = connection.async().dispatch(FOLLOW, new StatusOutput<>(StringCodec.UTF8), arguments);
             String created = String.valueOf(changes.poll(30, TimeUnit.SECONDS));
             assertTrue(created.contains("conditional, 1"), created);
             String deleted = String.valueOf(changes.poll(30, TimeUnit.SECONDS));

@@ -138,7 +138,7 @@ final class StateMachineComponents {
         health = new StateMachineHealth(env, thread, state, replicator, rebuilder, entries.stuckCommandDetector());
         divergenceDetector =
                 new DivergenceDetector(shared.digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
-divergenceDetector.onMatch(() -> metrics.add("digests_matched", 1));
+        divergenceDetector.onMatch(() -> metrics.add("digests_matched", 1));
         if (env.replica() != null) {
             divergenceDetector.slowDownWhenIdle();
         }

@@ -45,7 +45,7 @@ public final class DivergenceDetector {
 
     private @Nullable DivergenceSearch inquiry;
     private Runnable onMatch = () -> {};
-private long lastRequestId;
+    private long lastRequestId;
     private boolean isStopped;
     private boolean slowsDownWhenIdle;
 
