@@ -605,31 +605,6 @@
             </execution>
           </executions>
         </plugin>
-
-        <plugin>
-          <groupId>com.diffplug.spotless</groupId>
-          <artifactId>spotless-maven-plugin</artifactId>
-          <configuration>
-            <java>
-              <palantirJavaFormat>
-                <version>${palantir-java-format.version}</version>
-                <style>PALANTIR</style>
-                <formatJavadoc>false</formatJavadoc>
-              </palantirJavaFormat>
-              <trimTrailingWhitespace />
-              <endWithNewline />
-            </java>
-          </configuration>
-          <executions>
-            <execution>
-              <id>check</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
-        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -637,10 +612,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -775,7 +746,7 @@
         <module>bench/peers</module>
       </modules>
     </profile>
-    <!-- Modules that contain only tests, and are left out when tests are skipped. -->
+    <!-- Modules that contain only tests and checks, and are left out when tests are skipped. -->
     <profile>
       <id>client-matrix</id>
       <activation>
@@ -784,6 +755,7 @@
         </property>
       </activation>
       <modules>
+        <module>format.xml</module>
         <module>testing/client-matrix</module>
         <module>testing/released</module>
         <module>testing/skipped-tests</module>

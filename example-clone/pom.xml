@@ -137,13 +137,13 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The archive is in a profile, so that a launcher does not build the modules that only the archive contains. -->
+    <!-- deploy/packages/build asks for the archive. Other builds do not wait for the modules that only the archive contains. -->
     <profile>
       <id>archive</id>
       <activation>
         <property>
           <name>assembly.skipAssembly</name>
-          <value>!true</value>
+          <value>false</value>
         </property>
       </activation>
       <dependencies>

@@ -17,6 +17,7 @@
   <description>Replicates a state machine with Apache Ratis in place of Huck's own engine. Runs on the class path.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- target/app/lib holds the jars that HUCK_JARS adds to a program's own jars. -->
     <huck.app.phase>package</huck.app.phase>
     <huck.app.groups>org.apache.ratis</huck.app.groups>

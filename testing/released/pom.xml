@@ -17,6 +17,7 @@
   <description>Checks this build against each release that is kept in this folder. Not published.</description>
 
   <properties>
+    <it.forks>3</it.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
