@@ -201,10 +201,11 @@ class MemoryGuardTest {
     void scriptsThatFillTheHeapEitherFinishOrAreRefusedBeforeTheirFirstWrite() {
         node.version(CommandVersionGate.NODE_LIMITS_VERSION);
         String script = "for i = 1, 30 do redis.call('rpush', 'k', ('x'):rep(9000)) end return 1";
-        int finished = 0;
-        Result reply;
-        while (!(reply = node.send("EVAL", script, 0)).isError()) {
+        long finished = 0;
+        Result reply = node.send("EVAL", script, 0);
+        while (!reply.isError()) {
             finished++;
+            reply = node.send("EVAL", script, 0);
         }
         assertRefused(reply);
         assertEquals(30 * finished, node.line("LLEN k").asLong());

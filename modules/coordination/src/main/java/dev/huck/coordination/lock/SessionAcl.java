@@ -66,9 +66,9 @@ public final class SessionAcl {
             return command;
         }
         spec.accept(command);
-        CommandVersions.require(caller, 1); // A node that has just started does not know the version yet.
         String name = caller.limitedUser();
-        if (name == null || caller.version() < CommandVersions.SESSION_OWNERS) {
+        // A node that has just started does not know the version, and leaves that check to the write.
+        if (name == null || (caller.version() != 0 && caller.version() < CommandVersions.SESSION_OWNERS)) {
             return command;
         }
         List<Object> words = new ArrayList<>(List.of(name, command.name()));
@@ -99,6 +99,9 @@ public final class SessionAcl {
     }
 
     private void run(WriteContext context, Command whole, Reply reply) throws IOException {
+        if (context.version() < CommandVersions.SESSION_OWNERS) {
+            throw CommandException.unknown(whole); // Nodes of earlier releases give the same error.
+        }
         String name = whole.string(0);
         user = SessionUser.of(name, command -> context.permission(name, command, false) == Permission.GRANTED);
         try {
