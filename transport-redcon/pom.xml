@@ -16,7 +16,7 @@
   <description>The Redis protocol over Netty, for clients and peers on one port.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
     <!-- This module exports nothing, so its javadoc is only for its developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
