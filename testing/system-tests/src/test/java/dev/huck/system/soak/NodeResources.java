@@ -1,5 +1,7 @@
 package dev.huck.system.soak;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.NodeProcess;
@@ -22,8 +24,9 @@ record NodeResources(long heap, long resident, long threads, long openFiles, lon
     static NodeResources of(NodeProcess node, Path backups) throws Exception {
         Path process = Path.of("/proc/" + node.pid());
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        // The histogram follows a full collection, and ends with its total.
+        // The histogram follows a full collection, and ends with its total. Its file shows which class has grown.
         String histogram = run(node, jcmd, Long.toString(node.pid()), "GC.class_histogram");
+        Files.writeString(node.data().resolveSibling("histograms.txt"), histogram, CREATE, APPEND);
         String status = Files.readString(process.resolve("status"));
         try (Stream<Path> files = Files.list(process.resolve("fd"))) {
             return new NodeResources(

@@ -47,6 +47,7 @@ class SoakIT {
     Path folder;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
+    private final List<Executable> comparisons = new ArrayList<>();
     private int faults;
 
     @Test
@@ -93,6 +94,7 @@ class SoakIT {
             awaitReady(restored);
             assertEquals(counters, SoakLoad.counters(node));
         }
+        assertAll(comparisons);
     }
 
     private ClusterProcesses cluster(String name) {
@@ -114,7 +116,7 @@ class SoakIT {
                 before.add(NodeResources.of(node, backups));
             }
             injectFaults(cluster, load, start + LENGTH.toNanos());
-            List<Executable> comparisons = new ArrayList<>();
+
             for (int i = 0; i < measured.size(); i++) {
                 NodeResources early = before.get(i);
                 NodeResources late = NodeResources.of(measured.get(i), backups);
@@ -122,7 +124,6 @@ class SoakIT {
                         + " at the end:    " + late);
                 comparisons.add(() -> late.assertCloseTo(early));
             }
-            assertAll(comparisons);
             System.out.println(faults + " faults and moves, " + load.steps() + " steps of the load");
             return load.stopAndVerify();
         }

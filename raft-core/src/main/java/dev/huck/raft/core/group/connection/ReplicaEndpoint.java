@@ -6,26 +6,28 @@ import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts connections for a replica on this node, and tells them when the replica is going to stop. Thread-safe. */
 public final class ReplicaEndpoint implements GroupEndpoint {
-    private final SharedConnectionContext context;
-    private final StateMachineRunner runner;
+    private record Server(SharedConnectionContext context, StateMachineRunner runner) {}
+
     private final Map<LocalGroupConnection, GroupConnection.Listener> connections = new LinkedHashMap<>();
-    private boolean isRetired;
+    /** Null once the endpoint is retired, because a client's route remembers it, and must not keep the replica's data. */
+    private @Nullable Server server;
 
     public ReplicaEndpoint(SharedConnectionContext context, StateMachineRunner runner) {
-        this.context = context;
-        this.runner = runner;
+        this.server = new Server(context, runner);
     }
 
     @Override
     public GroupConnection open(
             long groupId, ClientDescription client, long seenIndex, GroupConnection.Listener listener) {
         synchronized (this) {
-            if (!isRetired) {
+            if (server != null) {
                 RecordingConnection output = new RecordingConnection(client, listener);
-                GroupChannel handler = GroupChannel.open(output, context, runner, client.isTrusted(), seenIndex);
+                GroupChannel handler =
+                        GroupChannel.open(output, server.context(), server.runner(), client.isTrusted(), seenIndex);
                 LocalGroupConnection connection = new LocalGroupConnection(handler, output, this::remove);
                 connections.put(connection, listener);
                 return connection;
@@ -53,7 +55,7 @@ public final class ReplicaEndpoint implements GroupEndpoint {
     }
 
     private synchronized List<GroupConnection.Listener> refuseNew() {
-        isRetired = true;
+        server = null;
         return List.copyOf(connections.values());
     }
 }
