@@ -22,11 +22,18 @@ final class ClusterPortFixture implements AutoCloseable {
 
     final TestCluster cluster;
     private final int portsPerNode;
+    private final Duration electionTimeout;
     private final List<Integer> firstPorts = new ArrayList<>();
     private final List<RespTestClient> clients = new ArrayList<>();
 
     /** Starts the nodes, and waits until each shard has three replicas and a leader of its own. */
     ClusterPortFixture(int nodes, int portsPerNode) throws Exception {
+        this(nodes, portsPerNode, Duration.ofSeconds(2));
+    }
+
+    /** @param electionTimeout the maximum; after 25 of these, a leader returns to its preferred node */
+    ClusterPortFixture(int nodes, int portsPerNode, Duration electionTimeout) throws Exception {
+        this.electionTimeout = electionTimeout;
         this.portsPerNode = portsPerNode;
         cluster = TestCluster.of(nodes, CloneMachine::new)
                 .options(this::configure)
@@ -44,7 +51,6 @@ final class ClusterPortFixture implements AutoCloseable {
                 () -> IntStream.range(0, SHARDS).map(this::leader).distinct().count() == SHARDS);
     }
 
-    /** With these timeouts, leaders return to their preferred nodes only after 50 s. */
     private void configure(Options.Builder options) {
         int first = Ports.freeRange(portsPerNode);
         firstPorts.add(first);
@@ -53,7 +59,7 @@ final class ClusterPortFixture implements AutoCloseable {
                 .durability(Durability.LOW)
                 .clusterPorts(first, first + portsPerNode - 1)
                 .electionTimeoutMin(Duration.ofMillis(1500))
-                .electionTimeoutMax(Duration.ofSeconds(2))
+                .electionTimeoutMax(electionTimeout)
                 .leaderPatience(Duration.ofSeconds(20))
                 .requestTimeout(Duration.ofSeconds(20));
     }

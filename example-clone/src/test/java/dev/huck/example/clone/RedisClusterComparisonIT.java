@@ -14,6 +14,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.internal.HashSlot;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,6 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisClusterComparisonIT {
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
     private static final int ROUNDS = Integer.getInteger("huck.agreement.rounds", 12);
+    /** No leader may move by itself within a round, because the subscribers stay at the master of its start. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
+
     private static final int STEPS_PER_ROUND = 1_000;
     private static final int SHARDS = ClusterPortFixture.SHARDS;
 
@@ -72,7 +76,7 @@ class RedisClusterComparisonIT {
     void applicationSeesTheSameAsInARedisCluster(@TempDir Path folder) throws Exception {
         RequiredPrograms.requireRedis88();
         try (ReferenceRedisCluster redis = new ReferenceRedisCluster(folder);
-                ClusterPortFixture clone = new ClusterPortFixture(3, SHARDS);
+                ClusterPortFixture clone = new ClusterPortFixture(3, SHARDS, ELECTION_TIMEOUT);
                 ClusterApplication ofRedis = new ClusterApplication(redis.portOfMaster(0));
                 ClusterApplication ofClone = new ClusterApplication(clone.port(0, 0))) {
             theirs = ofRedis;

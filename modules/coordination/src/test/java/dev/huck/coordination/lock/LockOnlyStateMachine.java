@@ -6,12 +6,13 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
 
 /** A state machine with only the lock feature, which checks the lock invariants before each command. */
-final class LockOnlyStateMachine implements Machine {
+final class LockOnlyStateMachine implements Machine, UnescapedErrors {
     private final LockFeature feature = new LockFeature(SessionKeys.NONE);
     private final LockInvariants invariants = new LockInvariants();
     private final CommandTable commands;
@@ -20,6 +21,11 @@ final class LockOnlyStateMachine implements Machine {
         CommandTable.Builder table = CommandTable.builder();
         feature.declare(table);
         commands = table.build();
+    }
+
+    @Override
+    public boolean isSentUnescaped(String error) {
+        return error.startsWith("BUSY ");
     }
 
     private void check() {

@@ -12,6 +12,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.testkit.storm.Storm;
@@ -141,12 +142,17 @@ class RegistrationStormTest {
     }
 
     /** A coordinator that records its writes and ticks by their replicated time. */
-    private static final class RecordingCoordinator implements Machine {
+    private static final class RecordingCoordinator implements Machine, UnescapedErrors {
         private final Coordinator coordinator = new Coordinator();
         private final Map<Long, Step> log;
 
         RecordingCoordinator(Map<Long, Step> log) {
             this.log = log;
+        }
+
+        @Override
+        public boolean isSentUnescaped(String error) {
+            return coordinator.isSentUnescaped(error);
         }
 
         @Override

@@ -82,7 +82,7 @@ final class StallWatchdog {
     void check(Raft raft, boolean leads, long now) {
         Configuration configuration = raft.configuration();
         long limit = configuration.settings().electionMaxNanos();
-        if (now - checkedAt > 2 * limit) {
+        if (now - checkedAt > limit) {
             resumedAt = now; // The whole process or this thread did not run, for which no component is to blame.
         }
         checkedAt = now;

@@ -365,6 +365,11 @@ public final class SimCluster {
         return slowest;
     }
 
+    /** Below durability {@code HIGH}, a lost folder and a later power failure can cost a group its quorum for good. */
+    public boolean mayLoseFolders() {
+        return profile.durability == Durability.HIGH || application().mayDropGroups();
+    }
+
     private boolean isCountedWhenWritten() {
         return profile.durability != Durability.HIGH;
     }

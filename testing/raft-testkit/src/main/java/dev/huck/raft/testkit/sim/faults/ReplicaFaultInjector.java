@@ -70,7 +70,7 @@ final class ReplicaFaultInjector {
             return false;
         }
         String name = random.pick(names);
-        if (random.chance(0.8) && cluster.groups().mayLose(host, name)) {
+        if (random.chance(0.8) && cluster.mayLoseFolders() && cluster.groups().mayLose(host, name)) {
             cluster.groups().lose(host, name);
         } else {
             world.trace(host.number(), "its file " + name + "/replica rots");
