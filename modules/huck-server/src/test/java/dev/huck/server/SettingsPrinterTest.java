@@ -219,6 +219,11 @@ class SettingsPrinterTest {
         Files.writeString(Files.createDirectories(folder.resolve("store/log")).resolve("unknown"), "x");
         assertEquals(2, run(Map.of(), "--check-config", "-d", folder + "/store"));
         assertTrue(err.toString(UTF_8).contains("none of the log stores"), err::toString);
+
+        Files.writeString(
+                Files.createDirectories(folder.resolve("lost/snapshots")).resolve("snapshot"), "x");
+        assertEquals(2, run(Map.of(), "--check-config", "-d", folder + "/lost"));
+        assertTrue(err.toString(UTF_8).contains("identity and vote, is missing"), err::toString);
     }
 
     @Test

@@ -73,8 +73,7 @@ public final class BackupRestorer {
                 // Only the node that is elected to create the cluster restores the backup, when it is opened again.
                 restore.writeOrigin(BOOTSTRAP_ORIGIN);
             } else if (record != null && restore.origin().isEmpty()) {
-                throw restore.source.refused("the directory " + options.directory()
-                        + " already has data: omit --restore to continue with it, or choose an empty directory");
+                throw alreadyHasData(options, path);
             } else if (record == null || isElectedFounder(environment.disk(), record)) {
                 input.restoreWith(file ->
                         new BackupRestorer(environment, options, file).restoreInto(node, address, input.machines()));
@@ -161,6 +160,19 @@ public final class BackupRestorer {
     /** Returns a text that tells a snapshot from all others. */
     static String id(SnapshotInfo info) {
         return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
+    }
+
+    /** Refuses {@code --restore} for the directory of a node that no restore has created. Changes nothing. */
+    public static void checkExistingNode(Disk disk, Options options) throws IOException {
+        if (options.restore().isPresent() && !disk.list("").contains(ORIGIN)) {
+            throw alreadyHasData(options, options.restore().get());
+        }
+    }
+
+    private static HuckException alreadyHasData(Options options, Path backup) {
+        return new BackupSource(backup)
+                .refused("the directory " + options.directory()
+                        + " already has data: omit --restore to continue with it, or choose an empty directory");
     }
 
     private String origin() throws IOException {

@@ -8,7 +8,9 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.core.backup.BackupRestorer;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
+import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
@@ -60,13 +62,17 @@ public final class RaftEngine implements Engine {
         try {
             FileSystemDisk.checkContents(directory);
             ProductionEnvironment.logStoreIn(directory.resolve(LogFolder.NAME));
-            NodeFile.NodeRecordCopies copies = NodeFile.readCopies(new ReadOnlyDisk(directory));
+            Disk disk = new ReadOnlyDisk(directory);
+            NodeFile.NodeRecordCopies copies = NodeFile.readCopies(disk);
             if (copies != null) {
                 NodeRecord record = copies.newest();
                 if (record == null) {
                     throw new HuckException.StartFailed("ERR " + NodeFile.LOST, null);
                 }
                 NodeStartup.checkOptions(options, record, copies.hasGroups());
+                BackupRestorer.checkExistingNode(disk, options);
+            } else if (options.restore().isEmpty() && !disk.list("snapshots").isEmpty()) {
+                throw new HuckException.StartFailed("ERR " + NodeFile.MISSING, null);
             }
         } catch (IOException e) {
             throw EngineResources.storageFailed(e);

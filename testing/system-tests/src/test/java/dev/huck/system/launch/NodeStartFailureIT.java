@@ -191,6 +191,12 @@ class NodeStartFailureIT {
             assertEquals(0, node.terminate(), node.stderr());
             String line = assertStartFails(1, node.port(), "-d", node.data().toString(), "-n", "someone-else");
             assertTrue(line.contains("someone-else"), line);
+            line = assertStartFails(
+                    2, node.port(), "--check-config", "-d", node.data().toString(), "-n", "someone-else");
+            assertTrue(line.contains("someone-else"), line);
+            line = assertStartFails(
+                    2, node.port(), "--check-config", "-d", node.data().toString(), "--restore", folder.toString());
+            assertTrue(line.contains("already has data"), line);
             node.start();
         }
     }
