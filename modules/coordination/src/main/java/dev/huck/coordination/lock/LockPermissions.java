@@ -28,7 +28,10 @@ final class LockPermissions {
             }
             case "session" -> {
                 if (command.count() == 1 && command.is(0, "LIST") && !caller.mayUseAllKeys()) {
-                    requireAllWithPrefix(caller, "lock", "/");
+                    if (!mayListAll(caller, "lock", "/")) {
+                        throw new CommandException(
+                                "NOPERM this user may not list the sessions, which needs the right to list all locks: use SESSION GET");
+                    }
                 } else if (command.count() == 2 && isUncheckedLater(caller, command)) {
                     requireSession(caller, command, sessions, keys);
                 }
@@ -38,8 +41,12 @@ final class LockPermissions {
     }
 
     /** Also checks a longer prefix, because the right to {@code /shop} does not include {@code /shopping}. */
+    private static boolean mayListAll(Caller caller, String name, String prefix) {
+        return may(caller, Command.of(name, "list", prefix)) && may(caller, Command.of(name, "list", prefix + "*/*"));
+    }
+
     private static void requireAllWithPrefix(Caller caller, String name, String prefix) {
-        if (!may(caller, Command.of(name, "list", prefix)) || !may(caller, Command.of(name, "list", prefix + "*/*"))) {
+        if (!mayListAll(caller, name, prefix)) {
             throw new CommandException("NOPERM this user may not run '" + name + "|list' on all paths that begin with "
                     + prefix + ": give it a prefix that a key pattern of the user covers, such as /shop/ for ~/shop/*");
         }

@@ -13,6 +13,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,17 +27,22 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restricts Ratis's port to the nodes that know the peer secret, with mutual TLS. A node creates a key pair at each start. The
  * subject of its certificate has an HMAC of the public key for each of its secrets, and other nodes check only that HMAC.
  */
 final class PeerSecretTls extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSecretTls.class);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
     private static final String PROOF_PREFIX = "OU=";
     /** Separates these proofs from those of the transport, which uses the same keys. */
     private static final byte[] PURPOSE = "ratis certificate".getBytes(StandardCharsets.US_ASCII);
 
     private final List<SecretKey> keys;
+    private long nextWarningAt = System.nanoTime();
 
     private PeerSecretTls(List<SecretKey> keys) {
         this.keys = keys;
@@ -91,7 +97,18 @@ final class PeerSecretTls extends X509ExtendedTrustManager {
             throw new CertificateException(e);
         }
         if (expected.stream().noneMatch(proof -> given.stream().anyMatch(other -> isEqual(proof, other)))) {
+            warnOfDifferentSecret();
             throw new CertificateException("the other node has a different peer secret");
+        }
+    }
+
+    private synchronized void warnOfDifferentSecret() {
+        long now = System.nanoTime();
+        if (now - nextWarningAt >= 0) {
+            nextWarningAt = now + WARNING_INTERVAL.toNanos();
+            LOG.warn(
+                    "refused a connection between this node and one with a different peer secret: give all nodes the same"
+                            + " --peer-secret");
         }
     }
 
