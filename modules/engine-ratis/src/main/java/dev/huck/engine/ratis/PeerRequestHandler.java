@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param frames receives the relay's frames
  * @param versions returns this node's report for a version in use
  * @param appliedIndex returns the index that this node's state machine has reached
+ * @param program this node's program
  * @param hasGroups tells whether the cluster has further groups, and all its nodes speak protocol 5
  */
 record PeerRequestHandler(
@@ -27,6 +29,7 @@ record PeerRequestHandler(
         Consumer<byte[]> frames,
         IntFunction<VersionReport> versions,
         LongSupplier appliedIndex,
+        ProgramSummary program,
         BooleanSupplier hasGroups) {
     private static final byte COMMAND = 0;
     private static final byte FRAME = 1;
@@ -35,6 +38,7 @@ record PeerRequestHandler(
 
     private static final byte APPLIED_INDEX = 3;
     private static final byte HAS_GROUPS = 4;
+    private static final byte PROGRAM = 5;
 
     /** Returns a request for another member's transport. */
     static Message command(Command command) {
@@ -65,6 +69,11 @@ record PeerRequestHandler(
         return Message.valueOf(ByteString.copyFrom(new byte[] {HAS_GROUPS}));
     }
 
+    /** Returns a request for a {@link ProgramSummary}. Builds before protocol 5 answer with an error. */
+    static Message programRequest() {
+        return Message.valueOf(ByteString.copyFrom(new byte[] {PROGRAM}));
+    }
+
     private VersionReport report(ByteString argument) {
         return argument.isEmpty()
                 ? new VersionReport(null, 0)
@@ -86,6 +95,7 @@ record PeerRequestHandler(
             case VERSIONS -> Message.valueOf(report(bytes.substring(1)).encode());
             case APPLIED_INDEX -> Message.valueOf(Long.toString(appliedIndex.getAsLong()));
             case HAS_GROUPS -> Message.valueOf(Boolean.toString(hasGroups.getAsBoolean()));
+            case PROGRAM -> Message.valueOf(program.encode());
             default -> null;
         };
     }

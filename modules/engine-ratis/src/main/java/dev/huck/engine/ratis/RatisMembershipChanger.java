@@ -7,6 +7,7 @@ import dev.huck.raft.api.MembershipChange.Kind;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.EventThread;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class RatisMembershipChanger {
     private final GroupIdentity folder;
     private final RatisDivision ratis;
     private final RatisAgreedConfiguration agreed;
+    private final ProgramSummary program;
     private volatile boolean closed;
     /** Whether the last attempt to join ended while a leader was sending this node its data. */
     private boolean isCatchingUp;
@@ -62,7 +64,9 @@ final class RatisMembershipChanger {
             Options options,
             GroupIdentity folder,
             RatisDivision ratis,
-            RatisAgreedConfiguration agreed) {
+            RatisAgreedConfiguration agreed,
+            ProgramSummary program) {
+        this.program = program;
         this.agreed = agreed;
         this.thread = thread;
         this.options = options;
@@ -166,6 +170,10 @@ final class RatisMembershipChanger {
                     throw new IOException(address + " has not joined a cluster yet: give --join a member's address");
                 }
                 refuseDuplicateIdOrAddress(folder.name(), members.keySet());
+                String conflict = program.conflictWith(ratis.server().askProgram(address.strip(), group.getGroupId()));
+                if (conflict != null) {
+                    throw new HuckException.Rejected(conflict);
+                }
                 requireSupportOfVersionInUse(info);
                 if (folder.cluster() == null) {
                     file.setCluster(

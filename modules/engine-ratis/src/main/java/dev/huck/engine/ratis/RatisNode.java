@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RedisClusterNode;
@@ -174,11 +175,13 @@ final class RatisNode extends AbstractNode {
                 newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
         OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine, agreed);
+        ProgramSummary program = ProgramSummary.of(options, machine.commands());
         PeerRequestHandler requests = new PeerRequestHandler(
                 transport,
                 frame -> groupHost().received(frame, sender -> {}),
                 agreed::report,
                 machine::appliedIndex,
+                program,
                 () -> groupHost().directory().isInUse()
                         && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL);
         this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, requests);
@@ -195,7 +198,7 @@ final class RatisNode extends AbstractNode {
         this.adminThread = parent == null
                 ? environment.newThread("members")
                 : new TaskQueueThread("huck-members-" + parent.setup().group().name(), this::fail);
-        this.changes = new RatisMembershipChanger(adminThread, options, identity, ratis, agreed);
+        this.changes = new RatisMembershipChanger(adminThread, options, identity, ratis, agreed, program);
         ReplicaMembershipChanger replicaChanges = new ReplicaMembershipChanger(
                 adminThread::execute,
                 ratis,

@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -223,6 +224,15 @@ final class RatisServer {
             return Boolean.parseBoolean(ask(address, groupId, PeerRequestHandler.hasGroupsRequest()));
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Asks the node at an address for its program, which earlier builds do not report. */
+    ProgramSummary askProgram(String address, RaftGroupId groupId) {
+        try {
+            return ProgramSummary.parse(ask(address, groupId, PeerRequestHandler.programRequest()));
+        } catch (IOException e) {
+            return ProgramSummary.UNKNOWN;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.engine;
 
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -154,6 +155,11 @@ public interface ReplicatedMachine {
     /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
     @Nullable
     String outOfServiceError();
+
+    /** Returns the state machine's commands. Thread-safe. */
+    default CommandTable commands() {
+        return CommandTable.EMPTY;
+    }
 
     /** Returns the range of command versions that the state machine supports. */
     VersionRange versions();

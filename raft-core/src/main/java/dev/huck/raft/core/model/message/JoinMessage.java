@@ -2,6 +2,7 @@ package dev.huck.raft.core.model.message;
 
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 
 /**
  * The messages with which a node without a cluster joins one. They are handled outside the consensus core, which sees
@@ -37,8 +38,13 @@ public sealed interface JoinMessage extends PeerMessage {
      *
      * @param storeId the joining node's store id
      * @param basis index of the current configuration, and the leader's term
+     * @param program the leader's {@link ProgramSummary#encode summary}; empty for none
      */
-    record ConfirmJoin(long storeId, LogPosition basis) implements JoinMessage {
+    record ConfirmJoin(long storeId, LogPosition basis, String program) implements JoinMessage {
+        public ConfirmJoin(long storeId, LogPosition basis) {
+            this(storeId, basis, "");
+        }
+
         @Override
         public void handle(Handler handler) {
             handler.on(this);

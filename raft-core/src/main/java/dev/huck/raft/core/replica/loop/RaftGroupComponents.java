@@ -14,6 +14,7 @@ import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -198,10 +199,19 @@ final class RaftGroupComponents {
                 record.address(),
                 options.learner() ? Member.VotingStatus.LEARNER : Member.VotingStatus.JOINING,
                 versions);
+        // A replica's node has been compared already.
+        ProgramSummary program =
+                replica == null ? ProgramSummary.of(options, machine.commands()) : ProgramSummary.UNKNOWN;
         this.membershipRequests = new MembershipRequestHandler(
-                peers, self, loop::step, batches, raft::isResponsive, () -> replica == null && file.hasGroups());
+                peers,
+                self,
+                loop::step,
+                batches,
+                raft::isResponsive,
+                () -> replica == null && file.hasGroups(),
+                program);
         this.registration = new SelfRegistration(
-                environment, thread, peers, self, new RegistrationHost(raft, loop, host.replay(), failed));
+                environment, thread, peers, self, program, new RegistrationHost(raft, loop, host.replay(), failed));
         this.bootstrap = new ClusterBootstrap(
                 environment, thread, peers, self, options, Settings.of(options), new BootstrapNodeAdapter(this, loop));
         this.peers.setDiscoveredMembers(bootstrap::members);

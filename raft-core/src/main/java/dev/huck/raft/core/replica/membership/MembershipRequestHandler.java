@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
@@ -59,6 +60,7 @@ public final class MembershipRequestHandler {
     /** The store ids of joining nodes, which repeat their requests while they receive the data. */
     private final Set<Long> admitting = new HashSet<>();
 
+    private final ProgramSummary program;
     private long lastRequestId;
 
     /**
@@ -66,6 +68,7 @@ public final class MembershipRequestHandler {
      * @param core passes an event to the consensus core, within the current event-loop iteration
      * @param isResponsive tells whether a member responds to this node as its leader
      * @param hasGroups tells whether this is the default group of a cluster with further groups
+     * @param program this node's program
      */
     public MembershipRequestHandler(
             PeerMessenger peers,
@@ -73,7 +76,9 @@ public final class MembershipRequestHandler {
             Consumer<RaftEvent> core,
             BatchExecutor eventLoop,
             LongPredicate isResponsive,
-            BooleanSupplier hasGroups) {
+            BooleanSupplier hasGroups,
+            ProgramSummary program) {
+        this.program = program;
         this.peers = peers;
         this.self = self;
         this.core = core;
@@ -150,10 +155,11 @@ public final class MembershipRequestHandler {
             return;
         }
         LogPosition basis = new LogPosition(view.configuration().index(), view.term());
-        boolean canConfirm =
-                Math.min(newcomer.versions().protocolMax(), self.versions().protocolMax()) >= MIN_CONFIRM_PROTOCOL;
-        if (canConfirm && !request.basis().equals(basis)) {
-            peers.send(newcomer.address(), 0, new ConfirmJoin(newcomer.storeId(), basis));
+        int protocol =
+                Math.min(newcomer.versions().protocolMax(), self.versions().protocolMax());
+        if (protocol >= MIN_CONFIRM_PROTOCOL && !request.basis().equals(basis)) {
+            String summary = protocol >= ProgramSummary.MIN_PROTOCOL ? program.encode() : "";
+            peers.send(newcomer.address(), 0, new ConfirmJoin(newcomer.storeId(), basis, summary));
             return;
         }
         List<Member> conflictingMembers = conflictingMembers(newcomer, view.configuration());

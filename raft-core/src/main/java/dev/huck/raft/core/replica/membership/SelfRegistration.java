@@ -5,6 +5,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
@@ -39,6 +40,7 @@ public final class SelfRegistration {
     private final EventThread thread;
     private final PeerMessenger peers;
     private final Member self;
+    private final ProgramSummary program;
     private final Host host;
 
     private @Nullable ClusterContactAddresses joining;
@@ -84,7 +86,13 @@ public final class SelfRegistration {
     }
 
     public SelfRegistration(
-            NodeEnvironment environment, EventThread thread, PeerMessenger peers, Member self, Host host) {
+            NodeEnvironment environment,
+            EventThread thread,
+            PeerMessenger peers,
+            Member self,
+            ProgramSummary program,
+            Host host) {
+        this.program = program;
         this.environment = environment;
         this.thread = thread;
         this.peers = peers;
@@ -189,9 +197,16 @@ public final class SelfRegistration {
     /** Answers a leader that asks whether this node's join request is still valid. */
     public void confirm(ConfirmJoin question, String leader) {
         JoinRequest joinRequest = request;
-        if (joinRequest != null && question.storeId() == self.storeId()) {
+        if (joinRequest == null || question.storeId() != self.storeId()) {
+            return;
+        }
+        String conflict = program.conflictWith(ProgramSummary.parse(question.program()));
+        if (conflict == null) {
             peers.send(
                     leader, 0, new JoinRequest(joinRequest.member(), false, joinRequest.readmit(), question.basis()));
+        } else {
+            joining = null;
+            host.stop(new HuckException.StartFailed(conflict, null));
         }
     }
 

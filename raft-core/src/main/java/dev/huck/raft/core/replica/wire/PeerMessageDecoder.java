@@ -8,6 +8,7 @@ import dev.huck.raft.core.model.cluster.EnumCodes;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
@@ -99,6 +100,9 @@ final class PeerMessageDecoder {
         if (message instanceof TransportMessage) {
             return TransportMessage.MIN_PROTOCOL;
         }
+        if (message instanceof ConfirmJoin question && !question.program().isEmpty()) {
+            return ProgramSummary.MIN_PROTOCOL;
+        }
         boolean two = message instanceof ServeChunk
                 || message instanceof ChunkUnavailable
                 || message instanceof FetchEntries
@@ -130,7 +134,8 @@ final class PeerMessageDecoder {
                         in.bool(),
                         version >= 2 && in.bool(),
                         version >= 3 ? in.position() : LogPosition.START);
-            case CONFIRM_JOIN -> new ConfirmJoin(in.i64(), in.position());
+            case CONFIRM_JOIN ->
+                new ConfirmJoin(in.i64(), in.position(), version >= ProgramSummary.MIN_PROTOCOL ? in.text() : "");
             case JOIN_REPLY -> new JoinReply(in.i64(), in.bool(), in.text());
             case INVITATION -> new JoinInvitation(in.text(), in.bool());
             case BOOTSTRAP_ANNOUNCEMENT ->

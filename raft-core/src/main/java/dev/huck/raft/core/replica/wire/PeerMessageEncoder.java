@@ -257,6 +257,9 @@ final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handl
         out.i8(PeerMessageDecoder.CONFIRM_JOIN);
         out.i64(m.storeId());
         out.position(m.basis());
+        if (!m.program().isEmpty()) {
+            out.text(m.program());
+        }
     }
 
     @Override

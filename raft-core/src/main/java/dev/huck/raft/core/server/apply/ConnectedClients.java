@@ -26,6 +26,9 @@ public interface ConnectedClients extends InternalClients {
     /** Disconnects the clients that have lost their user or a subscribed channel by an ACL change. State machine thread only. */
     void recheckPermissions();
 
+    /** Disconnects the clients that have a blocked command. Thread-safe. */
+    void disconnectBlocked();
+
     /** Makes in-process clients that are opened from now on start closed. */
     void refuseNew();
 

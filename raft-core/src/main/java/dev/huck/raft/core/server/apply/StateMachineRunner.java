@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
@@ -288,6 +289,9 @@ public final class StateMachineRunner implements ReplicatedMachine {
     @Override
     public void onMembershipChanged(boolean isRemoved) {
         parts.pubSub.setRemoved(isRemoved);
+        if (isRemoved) {
+            inbox.execute(clients::disconnectBlocked);
+        }
     }
 
     @Override
@@ -468,6 +472,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     @Override
     public VersionRange versions() {
         return state.machine().versions();
+    }
+
+    @Override
+    public CommandTable commands() {
+        return state.machine().commands();
     }
 
     @Override

@@ -352,6 +352,13 @@ public final class ClientSession
         return hasUser;
     }
 
+    @Override
+    public void disconnectIfBlocked() {
+        if (isBlocked()) {
+            home.replies().abort();
+        }
+    }
+
     // ---- the settings
 
     @Override

@@ -35,6 +35,9 @@ public final class ConnectionRegistry {
     interface RegisteredSession extends RegisteredClient {
         /** Disconnects the client if it has the given user, and returns whether it did. Thread-safe. */
         boolean disconnectIfUserIs(String user);
+
+        /** Disconnects the client if one of its commands is blocked. Thread-safe. */
+        void disconnectIfBlocked();
     }
 
     void register(RegisteredClient client) {
@@ -76,6 +79,15 @@ public final class ConnectionRegistry {
      */
     public void recheckPermissions() {
         aclClients.forEach(RegisteredClient::recheckPermissions);
+    }
+
+    /** Disconnects the blocked clients, because a removed node could not confirm the delivery of a popped element. */
+    public void disconnectBlocked() {
+        for (RegisteredClient client : aclClients) {
+            if (client instanceof RegisteredSession session) {
+                session.disconnectIfBlocked();
+            }
+        }
     }
 
     /** Disconnects the in-process clients that act for a user, and returns their number. */

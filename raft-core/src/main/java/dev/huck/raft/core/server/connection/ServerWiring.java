@@ -159,6 +159,11 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     @Override
+    public void disconnectBlocked() {
+        context.connections().disconnectBlocked();
+    }
+
+    @Override
     public void recheckPermissions() {
         context.connections().recheckPermissions();
         context.group().onUsersChanged();

@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
@@ -51,7 +52,8 @@ class MembershipRequestHandlerTest {
             this.proposed::add,
             new BatchExecutor(new ManualEventThread(), turn -> {}),
             store -> false,
-            () -> hasGroups);
+            () -> hasGroups,
+            ProgramSummary.UNKNOWN);
 
     private void sent(String address, byte[] frame) {
         try {

@@ -14,6 +14,7 @@ import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
@@ -55,8 +56,13 @@ class SelfRegistrationTest {
     SelfRegistrationTest() throws IOException {
         shell = new CommandProcessingFixture();
         Member self = member(9, "host:9", VotingStatus.JOINING);
-        registration =
-                new SelfRegistration(shell.environment, shell.manualThread, peers, self, new SelfRegistration.Host() {
+        registration = new SelfRegistration(
+                shell.environment,
+                shell.manualThread,
+                peers,
+                self,
+                ProgramSummary.UNKNOWN,
+                new SelfRegistration.Host() {
                     @Override
                     public RaftStatusView status() {
                         return view();

@@ -1,0 +1,40 @@
+package dev.huck.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Engine;
+import dev.huck.harness.NodeProcess;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that a mistyped {@code --join} does not make a clone a voter of a coordinator, or the reverse. */
+@Tag("long")
+class OtherProgramJoinIT {
+    @ParameterizedTest
+    @EnumSource(Engine.class)
+    void nodeOfAnotherProgramIsRefusedAndLeavesTheClusterAsItWas(Engine engine, @TempDir Path folder) throws Exception {
+        try (ClusterProcesses clones = engine.cluster(folder.resolve("clones")).grow(1);
+                ClusterProcesses coordinators = engine.cluster(folder.resolve("coordinators"))
+                        .launcher("coordinator")
+                        .grow(1)) {
+            assertJoinIsRefused(clones, coordinators, "'coordinator', and this node runs 'clone'");
+            assertJoinIsRefused(coordinators, clones, "'clone', and this node runs 'coordinator'");
+        }
+    }
+
+    private static void assertJoinIsRefused(ClusterProcesses own, ClusterProcesses other, String programs)
+            throws Exception {
+        NodeProcess leader = other.awaitLeader();
+        NodeProcess joiner = own.prepare(own.options());
+        joiner.launch("-j", leader.address());
+        assertEquals(1, joiner.awaitExit(), joiner.stderr());
+        assertTrue(joiner.stderr().contains("the cluster runs the program " + programs), joiner.stderr());
+        assertEquals(2, ((List<?>) leader.ask("RAFTPEERS")).size());
+    }
+}
