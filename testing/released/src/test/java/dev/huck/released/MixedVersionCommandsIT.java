@@ -2,6 +2,7 @@ package dev.huck.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
@@ -94,6 +95,29 @@ class MixedVersionCommandsIT {
             second.program(release).launch();
             assertTrue(second.awaitExit() != 0, "a node of the release can't follow any more");
             assertTrue(second.stderr().contains("version 5"), second.stderr());
+        }
+    }
+
+    @Test
+    void scriptsKnowOnlyTheCommandsOfTheNewestReleaseUntilAllNodesAreUpdated() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder, "--consistency", "low")) {
+            NodeProcess old = cluster.prepare(cluster.options())
+                    .program(RecordedReleaseFiles.newest().cloneCommand())
+                    .start();
+            NodeProcess updated = cluster.add();
+            cluster.awaitVoters(2);
+            List<?> names = (List<?>) updated.ask("COMMAND", "LIST");
+            String allNames = names.stream().map(String::valueOf).collect(Collectors.joining(" "));
+            assertEquals("OK", old.ask("EVAL", UNKNOWN_COMMANDS_SCRIPT, "1", "unknown", allNames));
+            String calls =
+                    "for _, name in ipairs{'replication', 'shardcheck', 'shardcheck-finding', 'replication-ping'} do"
+                            + " redis.call('APPEND', KEYS[1], redis.pcall(name, 'stop').err) end";
+            old.ask("EVAL", calls, "1", "errors");
+            cluster.awaitCaughtUp();
+            for (String key : List.of("unknown", "errors")) {
+                assertNotNull(old.ask("GET", key));
+                assertEquals(old.ask("GET", key), updated.ask("GET", key));
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,19 @@ public final class CommandVersionGate {
             "set",
             "setnx");
 
+    private static final Set<String> VERSION_5_COMMANDS = Set.of(
+            "cluster|getkeysinslot",
+            "cluster|replicas",
+            "cluster|slaves",
+            "raft|canstop",
+            "raft|group|restore",
+            "raft|health",
+            "replication",
+            "replication-ping",
+            "replication-stop",
+            "shardcheck",
+            "shardcheck-finding");
+
     /** The highest command version that this node has applied a write with. */
     private volatile int appliedVersion;
 
@@ -66,6 +80,18 @@ public final class CommandVersionGate {
     /** Whether a log entry may restore a payload of Redis 8.10 or Valkey 9.2, which earlier command versions refuse. */
     public static boolean acceptsRedis810Payloads(WriteContext context) {
         return context.version() >= NODE_LIMITS_VERSION;
+    }
+
+    /** Whether an entry's command version is older than a command of the clone or of a node that version 5 has added. */
+    public static boolean lacksVersion5Command(WriteContext context, Command command) {
+        if (context.version() >= NODE_LIMITS_VERSION) {
+            return false;
+        }
+        String name = command.name();
+        for (int i = 0; i < Math.min(2, command.count()) && !VERSION_5_COMMANDS.contains(name); i++) {
+            name += "|" + command.string(i).toLowerCase(Locale.ROOT);
+        }
+        return VERSION_5_COMMANDS.contains(name);
     }
 
     /** Whether a script that has written may exceed the limit of {@link CommandHeapGuard}. */

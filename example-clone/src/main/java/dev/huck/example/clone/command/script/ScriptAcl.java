@@ -120,6 +120,7 @@ public final class ScriptAcl {
     boolean isPermitted(WriteContext context, Command command) {
         Permission permission = context.permission(name, command, false);
         if (permission == Permission.UNKNOWN_COMMAND
+                || CommandVersionGate.lacksVersion5Command(context, command)
                 || (CommandVersionGate.isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command))) {
             throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
         }

@@ -169,6 +169,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         CommandSpec spec = table.spec(command);
         boolean isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
         if (spec == null
+                || (spec.flags().contains("admin") && CommandVersionGate.lacksVersion5Command(context, command))
                 || (isBeforeRedis74
                         && (Redis74Syntax.isNewCommand(command) || Redis74Syntax.isNewInLogEntry(command)))) {
             throw new CommandException("ERR Unknown Redis command called from script");

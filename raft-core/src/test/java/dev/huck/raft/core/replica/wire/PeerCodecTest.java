@@ -123,7 +123,9 @@ class PeerCodecTest {
                             && !answer.statistics().isEmpty())
                     || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
             byte[] frame = PeerCodec.encode(SamplePeerMessages.envelope(message));
-            int version = message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
+            boolean five = message instanceof ConfirmJoin question
+                    && !question.program().isEmpty();
+            int version = five ? 5 : message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
             assertEquals(version, frame[1], message.toString());
             if (version > 1) {
                 assertEquals(
