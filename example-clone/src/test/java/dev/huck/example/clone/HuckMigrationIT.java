@@ -53,10 +53,12 @@ class HuckMigrationIT {
                 engine.cluster(Files.createTempDirectory(folder, "cluster"), options.toArray(String[]::new));
         cluster.jvm(NodeProcess.FAST_START_JVM_FLAGS + " -Xmx1g");
         NodeProcess node = cluster.grow(nodes).awaitLeader();
-        Await.until(
-                "the shards",
-                () -> (shards == 0 || node.info("cluster").containsKey("shards"))
-                        && node.ask("DBSIZE") instanceof Long);
+        // DBSIZE waits for a new shard for longer than the connection's timeout.
+        Await.retrying(
+                "shards",
+                () -> (shards == 0 || node.info("cluster").containsKey("shards")) && node.ask("DBSIZE") instanceof Long
+                        ? node
+                        : null);
         Await.until(
                 "the replicas",
                 () -> node.ask("RAFT", "GROUP", "LIST") instanceof List<?> all

@@ -203,8 +203,10 @@ class NamespacesIT {
 
             assertEquals("OK", ask(1, "raft group place moving " + addresses(1)));
 
-            // A second attempt would count as the second party, and open the barrier.
-            assertStartsWith("UNKNOWN", receive(party));
+            // A second attempt would count as the second party, and open the barrier. The party's own session ends if
+            // it is probed during the change of leader.
+            String reply = receive(party);
+            assertTrue(reply.matches("(UNKNOWN|ENDED) .*"), reply);
             ask(holder, "lock release /l " + token);
             assertTrue(Long.parseLong(receive(waiter)) > Long.parseLong(token));
             ask(holder, "blob put /k moved");

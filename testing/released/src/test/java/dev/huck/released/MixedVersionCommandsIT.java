@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
+import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
@@ -75,7 +76,7 @@ class MixedVersionCommandsIT {
             assertEquals(new RespTestClient.ErrorReply(OLDER), updated.ask("LPUSH", "list", "a"));
             assertEquals(new RespTestClient.ErrorReply(OLDER), updated.ask("SET", "key", "value", "EX", "100"));
             assertTransactionRefused(updated);
-            Thread.sleep(2_500); // The nodes run a divergence check once a second.
+            DigestComparisons.await(updated, Layout.ONE_GROUP);
 
             for (NodeProcess old : List.of(first, second)) {
                 assertEquals(0, old.terminate(), old.stderr());

@@ -168,7 +168,7 @@ class TypedServiceCompatibilityIT {
                 }
             }
             if (engine == Engine.HUCK) {
-                awaitDigestComparisons(updated, layout);
+                DigestComparisons.await(updated, layout);
             }
             assertNodesAgree(cluster, layout);
 
@@ -188,18 +188,6 @@ class TypedServiceCompatibilityIT {
         try (RespTestClient client = layout.connect(node)) {
             return client.pipelineWithRetry(List.<Object[]>of(words)).get(0);
         }
-    }
-
-    /** Waits for two more digests of both other nodes, because the first of each may be older than the last write. */
-    private static void awaitDigestComparisons(NodeProcess node, Layout layout) throws Exception {
-        long before = matchedDigests(node, layout);
-        Await.until("the nodes' digests to match", () -> matchedDigests(node, layout) >= before + 4);
-    }
-
-    private static long matchedDigests(NodeProcess node, Layout layout) throws Exception {
-        List<?> stats = (List<?>) ask(node, layout, "RAFTSTATS");
-        int name = stats.indexOf("digests_matched");
-        return name < 0 ? 0 : Long.parseLong(stats.get(name + 1).toString());
     }
 
     private static void assertNodesAgree(ClusterProcesses cluster, Layout layout) throws Exception {
