@@ -41,7 +41,7 @@ final class RandomCommandGenerator {
     private static final String[] FILLING = {"hset", "rpush", "sadd", "zadd", "zadd"};
     /** TTL arguments that are either invalid or so long that no key expires while two servers are compared. */
     private static final String[] TIMES = {
-        "1000000", "2000000", "3000000", "0", "-1", "x", "9223372036854775807", "9223372036854775"
+        "100000", "200000", "300000", "0", "-1", "x", "9223372036854775807", "9223372036854775"
     };
 
     /** A small set of members, so that commands often use the same members. */
