@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,11 +56,13 @@ final class BackupRetention {
             }
         }
         Instant abandoned = now.minus(ABANDONED_AFTER);
+        // No segment is appended to for longer than the retention period. Each move of a replica leaves a last segment.
+        Instant ended = Collections.max(List.of(abandoned, now.minus(retention.multipliedBy(2))));
         Map<Long, ArchiveSegment> needed = archive.lastSegmentsFrom(oldestKept + 1);
         for (ArchiveSegment segment : archive.segments()) {
             if (segment.first() <= oldestKept
                     && (!segment.equals(needed.get(segment.writer()))
-                            || (isOlder(segment.file(), abandoned) && endsBy(segment, oldestKept)))) {
+                            || (isOlder(segment.file(), ended) && endsBy(segment, oldestKept)))) {
                 segment.delete();
             }
         }

@@ -12,6 +12,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -132,8 +133,9 @@ final class GroupBackups implements Backups {
         Path root = group == null ? node.root() : group.root();
         LogArchiver log = archiver;
         if (log == null) {
-            log = new LogArchiver(
-                    root, cluster, status.storeId(), node.options().backupInterval(), queue);
+            Duration segmentAge = Collections.min(
+                    List.of(node.options().backupInterval(), node.options().backupRetention()));
+            log = new LogArchiver(root, cluster, status.storeId(), segmentAge, queue);
             archiver = log;
         }
         node.requireRoot();

@@ -49,12 +49,16 @@ final class LogArchiver {
     private long segmentBytes;
     private long segmentCreatedAt;
 
-    /** Creates an archiver for the node with the store id {@code writer}. */
-    LogArchiver(Path root, long cluster, long writer, Duration backupInterval, ArchiveQueue queue) {
+    /**
+     * Creates an archiver for the node with the store id {@code writer}.
+     *
+     * @param segmentAge when a segment is ended, if that is before {@link #MAX_SEGMENT_AGE}; at most the retention period
+     */
+    LogArchiver(Path root, long cluster, long writer, Duration segmentAge, ArchiveQueue queue) {
         this.root = root;
         this.cluster = cluster;
         this.writer = writer;
-        this.maxSegmentNanos = Math.min(backupInterval.toNanos(), MAX_SEGMENT_AGE.toNanos());
+        this.maxSegmentNanos = Math.min(segmentAge.toNanos(), MAX_SEGMENT_AGE.toNanos());
         this.queue = queue;
     }
 

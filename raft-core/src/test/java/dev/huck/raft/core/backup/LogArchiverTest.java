@@ -179,6 +179,19 @@ class LogArchiverTest {
     }
 
     @Test
+    void aShortRetentionDeletesTheLastSegmentOfAFormerReplica() throws IOException {
+        Path former = archive(1, 1, 10);
+        Path lagging = archive(2, 1, 10);
+        Instant now = Instant.now();
+        Files.setLastModifiedTime(former, FileTime.from(now.minus(Duration.ofMinutes(21))));
+        Files.setLastModifiedTime(lagging, FileTime.from(now.minus(Duration.ofMinutes(19))));
+        backup(15, 0);
+        BackupRetention.apply(list(), 15, now, Duration.ofMinutes(10));
+        assertFalse(Files.exists(former));
+        assertTrue(Files.exists(lagging));
+    }
+
+    @Test
     void retentionKeepsTheVerifiedBackupEvenIfItSeemsOld() throws IOException {
         archive(1, 1, 10);
         Path verified = backup(5, 30);

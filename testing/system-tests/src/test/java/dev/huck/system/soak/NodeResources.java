@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * @param backups the size of the cluster's backup folder
  */
 record NodeResources(long heap, long resident, long threads, long openFiles, long disk, long backups) {
+    /** The log of each of a node's four shards grows by 4 MB between two snapshots. */
+    private static final long LOG_GROWTH = 4 * 4;
+
     static NodeResources of(NodeProcess node, Path backups) throws Exception {
         Path process = Path.of("/proc/" + node.pid());
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -57,7 +60,7 @@ record NodeResources(long heap, long resident, long threads, long openFiles, lon
                         && resident <= earlier.resident + 32
                         && threads <= earlier.threads + 6
                         && openFiles <= earlier.openFiles + 20
-                        && disk <= earlier.disk * 3 / 2
+                        && disk <= earlier.disk + LOG_GROWTH
                         && backups <= earlier.backups * 3 / 2,
                 this + " has grown from " + earlier);
     }

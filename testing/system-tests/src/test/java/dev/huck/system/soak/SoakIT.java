@@ -91,7 +91,7 @@ class SoakIT {
         }
         try (ClusterProcesses restored = cluster("restored")) {
             NodeProcess node = restored.add("--restore", backups.toString());
-            awaitReady(restored);
+            Await.until("the restore of all shards", () -> "OK".equals(node.ask("RAFT", "READY", "GROUPS")));
             assertEquals(counters, SoakLoad.counters(node));
         }
         assertAll(comparisons);
