@@ -23,7 +23,12 @@ final class ClockSkewMonitor {
     /** Reports that arrive closer together than this were queued, for example while this node was down. */
     private static final long MIN_REPORT_GAP_NANOS = 500_000_000L;
 
+    /** A clock's skew is steady, while the delay of the reports varies as a paused member catches up. */
+    private static final long MAX_SKEW_CHANGE_MILLIS = 250;
+
     private final StateDigestChannel channel;
+    /** For each member, by how many milliseconds its clock was ahead in its last report. */
+    private final Map<Long, Long> lastAhead = new HashMap<>();
     /** For each member, this node's wall clock at the member's last report. */
     private final Map<Long, Long> reportedAt = new HashMap<>();
     /** For each member, the number of consecutive reports with a skewed clock, capped at {@link #REPORTS_BEFORE_WARNING}. */
@@ -42,6 +47,7 @@ final class ClockSkewMonitor {
     void compareClock(long member, long theirs, long own) {
         Long previous = reportedAt.put(member, own);
         long ahead = (theirs - own) / 1_000_000;
+        Long aheadBefore = lastAhead.put(member, ahead);
         if (Math.abs(ahead) <= MAX_SKEW_MILLIS) {
             skewedReports.remove(member);
             return;
@@ -50,6 +56,11 @@ final class ClockSkewMonitor {
             return;
         }
         int before = skewedReports.getOrDefault(member, 0);
+        if (before < REPORTS_BEFORE_WARNING
+                && aheadBefore != null
+                && Math.abs(ahead - aheadBefore) > MAX_SKEW_CHANGE_MILLIS) {
+            before = 0;
+        }
         skewedReports.put(member, Math.min(before + 1, REPORTS_BEFORE_WARNING));
         if (before == REPORTS_BEFORE_WARNING - 1) {
             LOG.warn(

@@ -77,6 +77,12 @@ class ClockSkewMonitorTest {
     }
 
     @Test
+    void reportsWithVaryingDelaysCauseNoWarning() {
+        reportClock(2, -9_000, -6_000, -7_500, -3_000, 0);
+        assertEquals(List.of(), warnings());
+    }
+
+    @Test
     void skewedClockIsReportedOnceUntilItIsCorrected() {
         reportClock(2, -9_000, -9_001, -9_002, -9_003);
         reportClock(3, 5_000, 5_000);
