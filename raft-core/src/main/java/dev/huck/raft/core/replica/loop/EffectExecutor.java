@@ -122,8 +122,9 @@ final class EffectExecutor implements RaftEffect.Handler {
         group.registration.configurationChanged(configuration);
         group.settings.warnIfOverridden(configuration);
         group.writer.setDurability(configuration.settings().durability());
-        // The clients of a replica that leaves its group are routed to another replica.
-        if (group.host.environment().replica() == null) {
+        // The clients of a replica that leaves its group are routed to another replica. A joining node first receives
+        // the configurations from before its own.
+        if (group.host.environment().replica() == null && !group.registration.isJoining()) {
             group.machine.onMembershipChanged(ClientRequestProcessor.isRemoved(configuration, group.raft.storeId()));
         }
     }

@@ -276,6 +276,11 @@ public final class SelfRegistration {
                                         + " must be started with an empty directory and --join"));
     }
 
+    /** Whether this node has asked to join, and no configuration has listed it yet. */
+    public boolean isJoining() {
+        return request != null;
+    }
+
     // ---- as a member
 
     /** Called when the cluster configuration has changed; starts announcing if this node's entry is outdated. */

@@ -211,14 +211,13 @@ public final class SimConnection implements ClientConnection {
     public void setReading(boolean on) {
         reading = on;
         if (on && !unread.isEmpty()) {
-            world.scheduleAt(
-                    world.now(),
-                    EventType.COMMANDS,
-                    process.host().number(),
-                    number,
-                    process,
-                    () -> process.run("network", this::readAll));
+            runOnNetworkThread(EventType.COMMANDS, this::readAll);
         }
+    }
+
+    private void runOnNetworkThread(EventType kind, Runnable action) {
+        world.scheduleAt(
+                world.now(), kind, process.host().number(), number, process, () -> process.run("network", action));
     }
 
     @Override
@@ -227,6 +226,9 @@ public final class SimConnection implements ClientConnection {
         flush();
         closeClient();
         process.connections().remove(this);
+        if (session != null) {
+            runOnNetworkThread(EventType.CONNECTION, this::endSession);
+        }
     }
 
     private void closeClient() {
