@@ -13,6 +13,10 @@ module dev.huck.json {
 
     exports dev.huck.json;
 
+    // Jackson reads and writes the schemas of services and the restore hints of snapshots.
+    opens dev.huck.json to
+            com.fasterxml.jackson.databind;
+
     provides dev.huck.raft.api.spi.ServiceProxyFactory with
             dev.huck.json.JsonServiceProxyFactory;
 }
