@@ -40,8 +40,10 @@ record ClientErrorLimits(int transferErrors, int killErrors, boolean forbidsDupl
         // When Redisson learns of a new leader, it closes its connections to the old leader, even a connection with a
         // pending reply.
         boolean closesOldConnections = row.client().equals("Redisson") && !keepsConnection;
+        // The deposed leader closes its connections, and the outcome of a pending write is then unknown.
+        boolean isDisconnected = variant == ClientMatrixClusterVariant.SENTINEL && isHuckClient;
         return new ClientErrorLimits(
-                closesOldConnections || isRefused || isLongOutage ? 1 : 0,
+                closesOldConnections || isRefused || isDisconnected || isLongOutage ? 1 : 0,
                 keepsConnection ? 0 : failsFast ? Integer.MAX_VALUE : 3,
                 // Other clients may retry a write automatically; see LostReplyCase.
                 keepsConnection || isHuckClient);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +29,8 @@ final class NamespaceNetwork implements PartitionableNetwork {
     private static final Pattern BRIDGE = Pattern.compile("\\d+: hukb(\\d+)[:@].*");
     /** RFC 2544 reserves this address range for network tests, so it is not routed. */
     private static final String ADDRESS_PREFIX = "198.18.";
+    /** Counts across networks, because the kernel frees the name of a deleted namespace's link only later. */
+    private static final AtomicInteger CREATED_NAMESPACES = new AtomicInteger();
 
     private final long pid = ProcessHandle.current().pid();
     private final String bridge = "hukb" + pid;
@@ -35,7 +38,6 @@ final class NamespaceNetwork implements PartitionableNetwork {
     private final Map<String, String> namespaces = new TreeMap<>(); // by host address
     // This maps each sender to the hosts that it cannot reach.
     private final Map<String, Set<String>> cuts = new TreeMap<>();
-    private int createdNamespaces;
 
     private NamespaceNetwork(String net) {
         this.net = net;
@@ -78,7 +80,7 @@ final class NamespaceNetwork implements PartitionableNetwork {
 
     @Override
     public NodeLocation next() throws IOException {
-        int number = ++createdNamespaces;
+        int number = CREATED_NAMESPACES.incrementAndGet();
         String namespace = "huck-" + pid + "-" + number;
         String outside = "huk" + pid + "." + number;
         // An address is reused only after 250 nodes, when its first node is long gone.

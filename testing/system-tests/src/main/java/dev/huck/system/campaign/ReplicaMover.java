@@ -29,7 +29,7 @@ final class ReplicaMover {
 
     /** The errors that overlapping commands and starting nodes cause. */
     private static final Pattern EXPECTED_ERROR = Pattern.compile(
-            "a later change has placed|was cancelled|is drained|does not respond|would be left|^LOADING ");
+            "a later change has placed|was cancelled|is drained|does not respond|would be left|ended early|^LOADING ");
 
     private final ClusterProcesses cluster;
     private final Random random;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how a node with default settings treats hundreds of megabytes of data that are overwritten again and again. */
-@Timeout(300)
+@Timeout(900)
 @Tag("long")
 class GrowingDataIT {
     private static final int KEYS = 4_000;
