@@ -303,7 +303,7 @@ class RatisGroupsTest {
         String refusal = assertThrows(
                         ExecutionException.class, () -> await(node("b").groups().create("orders", "default", 1)))
                 .getMessage();
-        assertTrue(String.valueOf(refusal).endsWith("start or update c"), refusal);
+        assertTrue(String.valueOf(refusal).contains("start or update c, and"), refusal);
         Path file = folder.resolve("c").resolve("engine");
         assertFalse(Files.readAllLines(file).contains("groups"));
 
