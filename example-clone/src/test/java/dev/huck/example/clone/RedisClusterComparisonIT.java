@@ -40,8 +40,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisClusterComparisonIT {
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
     private static final int ROUNDS = Integer.getInteger("huck.agreement.rounds", 12);
-    /** No leader may move by itself within a round, because the subscribers stay at the master of its start. */
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
+    /**
+     * No leader may move by itself within a round, because the subscribers stay at the master of its start. A leader
+     * returns to its preferred node after 25 of these timeouts, which is later than this test ends.
+     */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(24);
 
     private static final int STEPS_PER_ROUND = 1_000;
     private static final int SHARDS = ClusterPortFixture.SHARDS;

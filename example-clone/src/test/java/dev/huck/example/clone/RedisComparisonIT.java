@@ -128,6 +128,8 @@ class RedisComparisonIT {
         // With larger stream blocks, approximate trimming would seldom find a whole block to remove.
         redis.ask(Command.of("CONFIG", "SET", ReplicatedSettings.STREAM_BLOCK, 4));
         node.send("config-set", ReplicatedSettings.STREAM_BLOCK, 4);
+        // This node confirms no delivery, so a slow run would push back the elements of blocking pops.
+        node.send("config-set", ReplicatedSettings.REDELIVER_AFTER, 0);
         List<ClientPair> clients = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             clients.add(new ClientPair(node.connect(), redis.connect(), i % 2 == 1));

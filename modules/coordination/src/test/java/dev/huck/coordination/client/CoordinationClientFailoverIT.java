@@ -51,9 +51,12 @@ class CoordinationClientFailoverIT {
         return new ClusterProcesses(folder).launcher("coordinator").grow(size);
     }
 
+    /** Waits for a first write, because a session whose opening is slow starts suspended. */
     private static HuckClient connect(ClusterProcesses cluster) {
-        return HuckClient.connect(
+        HuckClient client = HuckClient.connect(
                 cluster.nodes().stream().map(NodeProcess::address).toArray(String[]::new));
+        client.call("BLOB", "PUT", "/started", "yes");
+        return client;
     }
 
     @Test
