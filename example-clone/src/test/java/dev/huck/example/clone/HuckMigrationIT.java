@@ -52,7 +52,16 @@ class HuckMigrationIT {
         ClusterProcesses cluster =
                 engine.cluster(Files.createTempDirectory(folder, "cluster"), options.toArray(String[]::new));
         cluster.jvm(NodeProcess.FAST_START_JVM_FLAGS + " -Xmx1g");
-        NodeProcess node = cluster.grow(nodes).awaitLeader();
+        try {
+            return awaitShards(cluster.grow(nodes), nodes, shards);
+        } catch (Exception | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static ClusterProcesses awaitShards(ClusterProcesses cluster, int nodes, int shards) throws Exception {
+        NodeProcess node = cluster.awaitLeader();
         // DBSIZE waits for a new shard for longer than the connection's timeout.
         Await.retrying(
                 "shards",

@@ -24,12 +24,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Follows docs/operations/backup.md for a cluster with shards, with real processes. */
 @Tag("long")
+@Timeout(1200)
 class ShardedRestoreIT {
     private static final int NODES = 6;
     private static final int SHARDS = 12;
