@@ -51,7 +51,7 @@ public final class SelfRegistration {
     private boolean wasBootstrapped;
 
     private boolean readmit;
-    /** The last join request that this node sent; null once a configuration lists this node. */
+    /** The last join request or announcement that this node sent; null once a new configuration lists this node. */
     private @Nullable JoinRequest request;
 
     private String lastAnswer = "no answer";
@@ -64,6 +64,8 @@ public final class SelfRegistration {
     private boolean wasAdded;
     /** Whether any configuration has listed this node since it started. */
     private boolean wasInConfiguration;
+    /** Whether this node knew no members when it started. */
+    private boolean hasStartedEmpty;
 
     private long joinTimeoutNanos;
     private long joinDeadline;
@@ -105,6 +107,7 @@ public final class SelfRegistration {
         Configuration configuration = host.status().configuration();
         joinAddresses = contacts(options, options.join().filter(address -> !address.equals(self.address())));
         wasBootstrapped = options.expect() > 0;
+        hasStartedEmpty = configuration.members().isEmpty();
         thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
         if (configuration.member(self.storeId()) != null) {
             announce();
@@ -276,9 +279,9 @@ public final class SelfRegistration {
                                         + " must be started with an empty directory and --join"));
     }
 
-    /** Whether this node has asked to join, and no configuration has listed it yet. */
+    /** Whether this node has started without a configuration, and no configuration has listed it since. */
     public boolean isJoining() {
-        return request != null;
+        return hasStartedEmpty && !wasInConfiguration;
     }
 
     // ---- as a member
