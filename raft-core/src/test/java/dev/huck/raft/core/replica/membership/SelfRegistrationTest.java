@@ -140,6 +140,29 @@ class SelfRegistrationTest {
         assertEquals(List.of(), askedWithin(10 * SECOND));
     }
 
+    /** A node that takes an older configuration for its removal disconnects its subscribers and blocked clients. */
+    @Test
+    void newNodeIsJoiningUntilAConfigurationListsIt() {
+        Member first = member(1, "host:1", VotingStatus.VOTER);
+        registration.start(Options.builder().join("host:1").build());
+        setConfiguration(2, first);
+        assertTrue(registration.isJoining());
+        setConfiguration(5, first, member(9, "host:9", VotingStatus.JOINING));
+        setConfiguration(6, first);
+        assertFalse(registration.isJoining());
+    }
+
+    @Test
+    void memberThatAnnouncedItselfIsNotJoiningWhenItIsRemoved() {
+        Member first = member(1, "host:1", VotingStatus.VOTER);
+        leader = 0;
+        setConfiguration(5, first, member(9, "host:9", VotingStatus.VOTER));
+        registration.start(Options.builder().build());
+        assertFalse(askedWithin(5 * SECOND).isEmpty());
+        setConfiguration(6, first);
+        assertFalse(registration.isJoining());
+    }
+
     @Test
     void joinTimeoutRunsOnlyWhileNoLeaderSendsData() {
         registration.start(Options.builder().join("host:1").build());
