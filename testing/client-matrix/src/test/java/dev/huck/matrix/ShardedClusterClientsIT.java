@@ -166,8 +166,8 @@ class ShardedClusterClientsIT {
         long end = System.nanoTime() + Await.TIMEOUT.toNanos();
         for (int i = 0; i < runs.size(); i++) {
             String client = runs.get(i).row.client();
-            // Each step of that client changes the functions at every master, twice.
-            int writes = client.endsWith("functions") ? WRITES / SHARDS : WRITES;
+            // Each step of these clients visits every master.
+            int writes = client.endsWith("functions") || client.endsWith("scan") ? WRITES / SHARDS : WRITES;
             boolean hasWritten = runs.get(i).awaitDone(before.get(i) + writes, end);
             expectations.add(() -> assertTrue(hasWritten, client + " has stopped writing at: " + name));
         }
