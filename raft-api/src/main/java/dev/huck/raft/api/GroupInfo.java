@@ -34,7 +34,7 @@ public record GroupInfo(
         CREATING,
         /** The group has a replica on each of its nodes, and on no other. */
         READY,
-        /** The group serves clients, while replicas are added or removed. */
+        /** The group serves clients, while replicas are added or removed, or it waits for further nodes. */
         MOVING
     }
 }

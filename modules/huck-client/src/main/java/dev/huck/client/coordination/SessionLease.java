@@ -22,7 +22,7 @@ final class SessionLease {
     private final CompletableFuture<SessionState> ended = new CompletableFuture<>();
 
     private long lastRenewalSent;
-    private SessionState state;
+    private SessionState state = SessionState.ACTIVE;
 
     /**
      * Starts the lease of a session that the cluster has opened.
@@ -33,7 +33,6 @@ final class SessionLease {
         this.clock = clock;
         this.safeNanos = ttl.toNanos() - Math.max(ttl.toNanos() / 5, MIN_MARGIN_NANOS);
         this.lastRenewalSent = openSent;
-        this.state = clock.getAsLong() - openSent < safeNanos ? SessionState.ACTIVE : SessionState.SUSPENDED;
     }
 
     synchronized SessionState state() {

@@ -26,6 +26,15 @@ class SessionLeaseTest {
     }
 
     @Test
+    void sessionThatOpenedTooSlowlyReportsItsSuspension() throws InterruptedException {
+        clock.set(25 * SECOND);
+        SessionLease slow = new SessionLease(Duration.ofSeconds(30), 0, clock::get);
+        slow.renewed(25 * SECOND);
+        assertEquals(SessionState.SUSPENDED, slow.takeChange());
+        assertEquals(SessionState.ACTIVE, slow.takeChange());
+    }
+
+    @Test
     void marginIsAtLeastTwoSeconds() {
         SessionLease brief = new SessionLease(Duration.ofSeconds(5), 0, clock::get);
         clock.set(3 * SECOND);

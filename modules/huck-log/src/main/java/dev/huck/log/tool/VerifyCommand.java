@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
             "Reads and checks everything: both copies of the metadata file 'node', every snapshot, every record of the log, and whether these"
                     + " fit together. Changes nothing.",
             "Prints a line for each damage, up to when scheduled backups are complete, and finally entries=N first=N last=N term=N corrupt=N.",
+            "A group that is missing from a backup counts as corrupt.",
             ""
         },
         mixinStandardHelpOptions = true)
