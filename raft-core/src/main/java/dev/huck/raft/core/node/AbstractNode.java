@@ -73,7 +73,9 @@ public abstract class AbstractNode implements Node, Gateway {
     private final HuckException noMemory = new HuckException.StorageFailed(
             "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
 
+    @SuppressWarnings("this-escape") // the tasks open clients only once the node runs
     private final LeaderTasks leaderTasks = new LeaderTasks(this::clients);
+
     private volatile boolean isAborted;
     /** Guards the following fields. Unlike a future, a monitor allocates no memory for waiting and notifying. */
     private final Object stopLock = new Object();
