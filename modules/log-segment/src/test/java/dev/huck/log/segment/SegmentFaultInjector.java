@@ -17,6 +17,9 @@ final class SegmentFaultInjector implements LogStoreFaults {
         int flipped = 0;
         for (LogSegment segment : SegmentFilePool.list(directory)) {
             for (StoredRecord record : records(segment, entry.index())) {
+                if (record.length() != SegmentRecordHeader.HEADER_BYTES + entry.payload().length) {
+                    continue; // The record of a truncated entry that had the same index.
+                }
                 byte[] bytes = Files.readAllBytes(segment.file());
                 bytes[(int) record.offset() + SegmentRecordHeader.HEADER_BYTES + entry.payload().length / 2] ^= 0x10;
                 Files.write(segment.file(), bytes);
