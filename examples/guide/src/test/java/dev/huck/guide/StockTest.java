@@ -14,6 +14,7 @@ class StockTest {
     @Test
     void nothingIsSoldTwice() {
         cluster.send("add", "chair", 2);
+        assertEquals(new Result.Error("ERR the count must be from 1 to 1000000"), cluster.send("take", "chair", -1));
         assertEquals(1, cluster.send("take", "chair", 1).asLong());
         int killed = cluster.killLeader();
         assertEquals(0, cluster.send("take", "chair", 1).asLong());
