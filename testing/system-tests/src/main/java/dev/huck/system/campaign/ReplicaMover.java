@@ -27,9 +27,9 @@ final class ReplicaMover {
     private static final int MAX_WAIT_MILLIS = 2_000;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The errors that overlapping commands and starting nodes cause. */
-    private static final Pattern EXPECTED_ERROR = Pattern.compile(
-            "a later change has placed|was cancelled|is drained|does not respond|would be left|ended early|^LOADING ");
+    /** The errors that are caused by overlapping commands, and by nodes that are down or starting. */
+    private static final Pattern EXPECTED_ERROR = Pattern.compile("a later change has placed|was cancelled|is drained"
+            + "|does not respond|would be left|ended early|draining can't finish|^LOADING ");
 
     private final ClusterProcesses cluster;
     private final Random random;
