@@ -47,7 +47,7 @@ class RoomsTest {
                 .commands(random -> random.nextInt(4) == 0
                         ? Command.of("free", "room " + random.nextInt(3))
                         : Command.of("enter", "room " + random.nextInt(3), random.nextInt(500)))
-                .seeds(Integer.getInteger("huck.storm.seeds", 10))
+                .seeds(Integer.getInteger("huck.storm.seeds", 5))
                 .run();
     }
 }

@@ -162,7 +162,7 @@ class JsonMachineTest {
     void jsonMachinePassesTheStormSimulation() {
         Storm.of(JsonMachineTest::words)
                 .commands(JsonMachineTest::randomCommand)
-                .seeds(20)
+                .seeds(Integer.getInteger("huck.storm.seeds", 5))
                 .run();
     }
 

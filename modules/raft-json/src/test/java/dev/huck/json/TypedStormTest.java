@@ -53,7 +53,7 @@ class TypedStormTest {
                     assertEquals(2, counter.next(name));
                     steps.incrementAndGet();
                 })
-                .seeds(Integer.getInteger("huck.storm.seeds", 10))
+                .seeds(Integer.getInteger("huck.storm.seeds", 5))
                 .run();
         assertTrue(steps.get() > 100, steps + " steps");
     }

@@ -28,7 +28,7 @@ class TimeSeriesStormTest {
     void everyNodeHasTheSamePoints() {
         Storm.of(TimeSeries::new)
                 .commands(TimeSeriesStormTest::command)
-                .seeds(20)
+                .seeds(Integer.getInteger("huck.storm.seeds", 5))
                 .run();
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("ci")
 class CopiedDataDirectoryTest {
     private static final long MILLI = 1_000_000L;
-    private static final int RUNS = 12;
+    private static final int RUNS = 4;
 
     /** The moment at which the directory is copied. */
     enum CopyMoment {

@@ -58,15 +58,17 @@ class FailingRunShrinkerTest {
     void plantedBugShrinksToAShortRunThatStillFails() throws IOException {
         PlantedBugRunner planted = new PlantedBugRunner(Path.of(System.getProperty("huck.home")), 1, System.out);
         PlantedBugRunner.PatchedSimulator bug = planted.plant("truncate-on-match");
-        FailingRunShrinker shrinker =
-                new FailingRunShrinker(SimulationRunSpec.of(1), spec -> bug.run(spec, null), line -> {});
+        SimulationRunSpec failing = SimulationRunSpec.of(1)
+                .withFaults(EnumSet.of(SimFaultKind.DUPLICATE, SimFaultKind.REORDER, SimFaultKind.DRIFT))
+                .withMillis(4_000);
+        FailingRunShrinker shrinker = new FailingRunShrinker(failing, spec -> bug.run(spec, null), line -> {});
         SimulationRunSpec smallest = shrinker.shrink();
         List<String> after = new ArrayList<>();
         // The printed command line is enough to reproduce the failure.
         assertFalse(bug.run(SimulationRunSpec.parse(smallest.toString()), after::add)
                 .get(0)
                 .isEmpty());
-        assertTrue(smallest.faults().size() < SimulationRunSpec.of(1).faults().size(), smallest::toString);
+        assertTrue(smallest.faults().size() < failing.faults().size(), smallest::toString);
         assertEquals(
                 "", new SimulationEntryPoint().apply(smallest.toString(), null).get(0));
     }
