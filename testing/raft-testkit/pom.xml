@@ -18,8 +18,6 @@
 
   <properties>
     <huck.test.jvm>--add-reads dev.huck.raft.testkit=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
-    <!-- The simulations run long enough to repay the optimizing compiler, with the limits of inlining of bin/huck-sim. -->
-    <huck.test.compilers>-XX:FreqInlineSize=80 -XX:InlineSmallCode=700</huck.test.compilers>
     <test.forks>2</test.forks>
     <huck.app.phase>package</huck.app.phase>
     <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
