@@ -37,10 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class MalformedInputIT {
-    /** A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. */
-    private static final String SMALL_HEAP = "-Xmx80m -XX:+ExitOnOutOfMemoryError"
+    /**
+     * A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. The
+     * buffers of a flood must stay below the two thirds of the heap at which the node refuses writes.
+     */
+    private static final String SMALL_HEAP = "-Xmx128m -XX:+ExitOnOutOfMemoryError"
             // The whole heap is touched at start, so any growth is off-heap memory.
-            + " -Xms80m -XX:+AlwaysPreTouch"
+            + " -Xms128m -XX:+AlwaysPreTouch"
             // Only the C1 compiler, because C2 allocates tens of megabytes at unpredictable times.
             + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
     /** Memory limits that fit the small heap. */
