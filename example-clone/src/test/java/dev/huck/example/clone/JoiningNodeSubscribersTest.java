@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a joining node does not take the configurations from before its own for its removal. */
+/** Tests that a joining node is not treated as removed while it receives configurations that do not list it yet. */
 @Tag("ci")
 class JoiningNodeSubscribersTest {
     @RegisterExtension

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class MalformedInputIT {
     /**
-     * A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. The
-     * buffers of a flood must stay below the two thirds of the heap at which the node refuses writes.
+     * A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. In
+     * a heap of 80 MB, a flood can make {@code HeapMonitor} refuse writes, although less than a third of the heap is live.
      */
     private static final String SMALL_HEAP = "-Xmx128m -XX:+ExitOnOutOfMemoryError"
             // The whole heap is touched at start, so any growth is off-heap memory.
