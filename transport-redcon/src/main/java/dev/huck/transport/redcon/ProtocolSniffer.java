@@ -3,6 +3,7 @@ package dev.huck.transport.redcon;
 import dev.huck.raft.api.spi.Protocol;
 import dev.huck.transport.redcon.ConnectionLimiter.ConnectionSlot;
 import dev.huck.transport.redcon.client.ClientRegistry;
+import dev.huck.transport.redcon.io.ChannelTimers;
 import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.peer.PeerProtocol;
 import dev.huck.transport.redcon.service.ProtocolDetector;
@@ -82,7 +83,8 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         if (!slot.acquire()) {
             refuseAsFull();
         } else if (!slot.isClientSlot()) {
-            context.executor().schedule(this::onReservedSlotTimeout, RESERVED_SLOT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            ChannelTimers.schedule(
+                    channel, this::onReservedSlotTimeout, RESERVED_SLOT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
         channel.closeFuture().addListener(closed -> slot.release());
     }
@@ -127,8 +129,8 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
                 Object event = new Object();
                 timeoutEvent = event;
                 // The timeout is fired as a pipeline event, so that its exceptions reach exceptionCaught.
-                context.executor()
-                        .schedule(() -> context.pipeline().fireUserEventTriggered(event), limit, TimeUnit.NANOSECONDS);
+                ChannelTimers.schedule(
+                        channel, () -> context.pipeline().fireUserEventTriggered(event), limit, TimeUnit.NANOSECONDS);
             }
         }
     }
@@ -206,7 +208,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
             throw e;
         }
         if (isOverLimit) {
-            context.executor().schedule(() -> channel.close(), OVERFLOW_CLIENT_SECONDS, TimeUnit.SECONDS);
+            ChannelTimers.schedule(channel, channel::close, OVERFLOW_CLIENT_SECONDS, TimeUnit.SECONDS);
         }
         serve(context, handler, in);
     }

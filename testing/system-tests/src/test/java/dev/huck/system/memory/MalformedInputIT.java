@@ -37,13 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class MalformedInputIT {
-    /**
-     * A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. In
-     * a heap of 80 MB, a flood can make {@code HeapMonitor} refuse writes, although less than a third of the heap is live.
-     */
-    private static final String SMALL_HEAP = "-Xmx128m -XX:+ExitOnOutOfMemoryError"
+    /** A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. */
+    private static final String SMALL_HEAP = "-Xmx80m -XX:+ExitOnOutOfMemoryError"
             // The whole heap is touched at start, so any growth is off-heap memory.
-            + " -Xms128m -XX:+AlwaysPreTouch"
+            + " -Xms80m -XX:+AlwaysPreTouch"
             // Only the C1 compiler, because C2 allocates tens of megabytes at unpredictable times.
             + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
     /** Memory limits that fit the small heap. */

@@ -3,6 +3,7 @@ package dev.huck.transport.redcon.client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.transport.redcon.io.ChannelTimers;
 import dev.huck.transport.redcon.io.IoThreads;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import dev.huck.transport.redcon.io.SocketErrors;
@@ -199,7 +200,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         held = command;
         pushBack(decoder.takeRemaining());
         connection.paused(true);
-        context.executor().schedule(() -> unpause(context), left, TimeUnit.NANOSECONDS);
+        ChannelTimers.schedule(context.channel(), () -> unpause(context), left, TimeUnit.NANOSECONDS);
         return true;
     }
 
@@ -338,7 +339,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     private void schedulePartialTimeout(ChannelHandlerContext context, long nanos) {
         if (!isTimeoutCheckScheduled && partialTimeoutNanos > 0) {
             isTimeoutCheckScheduled = true;
-            context.executor().schedule(() -> checkPartialTimeout(context), nanos, TimeUnit.NANOSECONDS);
+            ChannelTimers.schedule(context.channel(), () -> checkPartialTimeout(context), nanos, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -122,15 +122,12 @@ public final class ClientSocket {
     }
 
     private void watchIdle(long limit) {
-        if (!channel.isOpen()) {
-            return;
-        }
         long left = busy.getAsBoolean() ? limit : active + limit - System.nanoTime();
         if (left <= 0) {
             log.debug("closing client {}: idle for too long", remote);
             channel.close();
         } else {
-            channel.eventLoop().schedule(() -> watchIdle(limit), left, TimeUnit.NANOSECONDS);
+            ChannelTimers.schedule(channel, () -> watchIdle(limit), left, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -28,7 +28,7 @@ public final class LingeringClose {
                 shutdownOutput(channel);
             }
         });
-        channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        ChannelTimers.schedule(channel, channel::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Shuts down the sending side. Call only on the event loop. */

@@ -56,6 +56,9 @@ final class HttpConnection implements ByteHandler {
     /** The body bytes that have arrived since the last timeout check. */
     private long recentBodyBytes;
 
+    /** Cancels the next timeout check, which would keep a closed connection in the heap. */
+    private Runnable cancelTimeout = () -> {};
+
     private boolean isBusy;
     private boolean isClosed;
 
@@ -65,14 +68,25 @@ final class HttpConnection implements ByteHandler {
      * @param requestTimeout how long the client may take to send its first request
      */
     HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout) {
-        this(connection, resources, requestTimeout, (millis, check) -> CompletableFuture.delayedExecutor(
-                        millis, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(check));
+        this(connection, resources, requestTimeout, HttpConnection::runAfterDelay);
+    }
+
+    private static Runnable runAfterDelay(long millis, Runnable check) {
+        CompletableFuture<Boolean> isDue =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
+        var unused = isDue.thenAccept(due -> {
+            if (due) {
+                check.run();
+            }
+        });
+        // On JDK 17, cancel() would leave the timer in its queue.
+        return () -> isDue.complete(false);
     }
 
     /** Runs a timeout check after a delay. Tests run the checks by hand. */
     interface TimeoutScheduler {
-        void schedule(long millis, Runnable check);
+        /** Returns the action that cancels the check. */
+        Runnable schedule(long millis, Runnable check);
     }
 
     HttpConnection(
@@ -82,7 +96,11 @@ final class HttpConnection implements ByteHandler {
         this.resources = resources;
         this.authenticator = new HttpAuthenticator(connection);
         this.requestTimeout = requestTimeout.toMillis();
-        scheduler.schedule(this.requestTimeout, this::checkTimeout);
+        scheduleTimeout(this.requestTimeout);
+    }
+
+    private synchronized void scheduleTimeout(long millis) {
+        cancelTimeout = scheduler.schedule(millis, this::checkTimeout);
     }
 
     /** Closes the connection unless the client has made progress, so that partial requests can't use up connection slots. */
@@ -93,8 +111,7 @@ final class HttpConnection implements ByteHandler {
         if (hasProgressed || isBusy || recentBodyBytes >= MIN_UPLOAD_PROGRESS_BYTES) {
             hasProgressed = false;
             recentBodyBytes = 0;
-            scheduler.schedule(
-                    pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout, this::checkTimeout);
+            scheduleTimeout(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout);
         } else if (pendingRequest != null) {
             refuse(
                     pendingRequest.head(),
@@ -135,6 +152,7 @@ final class HttpConnection implements ByteHandler {
     private void end() {
         if (!isClosed) {
             isClosed = true;
+            cancelTimeout.run();
             codec.close();
         }
     }

@@ -1,17 +1,20 @@
 package dev.huck.service.http.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.service.http.Response;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -82,10 +85,26 @@ class HttpConnectionTest {
     }
 
     @Test
+    void closedConnectionIsFreedBeforeItsTimeout() {
+        await().until(isFreedAfterClose(new HttpConnection(connection, resources, Duration.ofHours(1))));
+    }
+
+    private static Callable<Boolean> isFreedAfterClose(HttpConnection http) {
+        WeakReference<HttpConnection> reference = new WeakReference<>(http);
+        http.closed();
+        return () -> {
+            System.gc();
+            return reference.refersTo(null);
+        };
+    }
+
+    @Test
     void uploadContinuesWhileItMakesProgressAndGetsStatus408WhenItStalls() throws Exception {
         Queue<Runnable> timeouts = new ArrayDeque<>();
-        HttpConnection http =
-                new HttpConnection(connection, resources, LONG_TIMEOUT, (millis, check) -> timeouts.add(check));
+        HttpConnection http = new HttpConnection(connection, resources, LONG_TIMEOUT, (millis, check) -> {
+            timeouts.add(check);
+            return () -> timeouts.remove(check);
+        });
         http.received(bytes("PUT /x HTTP/1.1|Content-Length: 60000||"));
         for (int i = 0; i < 5; i++) {
             http.received(bytes("x".repeat(5_000)));
