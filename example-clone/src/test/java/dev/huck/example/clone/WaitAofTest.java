@@ -24,11 +24,30 @@ class WaitAofTest {
         return CLUSTER.node(node).metrics().getOrDefault("log_syncs", 0L);
     }
 
+    private static RespTestClient connect(int node) throws IOException {
+        return new RespTestClient(Integer.parseInt(CLUSTER.node(node).address().split(":")[1]));
+    }
+
+    /** A client that has disconnected can't be told from a half-closed client. */
+    @Test
+    void halfClosedClientWaitsForASyncButNotForNodesThatDoNotExist() throws IOException {
+        int leader = CLUSTER.leader();
+        try (RespTestClient sync = connect(leader);
+                RespTestClient wait = connect(leader);
+                RespTestClient waitAof = connect(leader)) {
+            sync.sendRaw("SET half closed\r\nWAITAOF 1 2 0\r\n").shutdownOutput();
+            wait.sendRaw("WAIT 3 0\r\n").shutdownOutput();
+            waitAof.sendRaw("WAITAOF 1 3 0\r\n").shutdownOutput();
+            assertEquals("+OK\r\n*2\r\n:1\r\n:2\r\n", sync.readUntilClosed());
+            assertEquals(":2\r\n", wait.readUntilClosed());
+            assertEquals("*2\r\n:1\r\n:2\r\n", waitAof.readUntilClosed());
+        }
+    }
+
     @Test
     void onlyNodesThatHaveSyncedTheWriteAreCounted() throws IOException {
         int follower = (CLUSTER.leader() + 1) % 3;
-        try (RespTestClient client = new RespTestClient(
-                Integer.parseInt(CLUSTER.node(follower).address().split(":")[1]))) {
+        try (RespTestClient client = connect(follower)) {
             List<Long> before = List.of(syncs(0), syncs(1), syncs(2));
             client.call("SET", "key", "value");
             Object reply;

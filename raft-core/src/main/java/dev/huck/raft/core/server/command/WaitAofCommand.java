@@ -102,9 +102,7 @@ final class WaitAofCommand {
                 }
             }
             client.runner().schedule(POLL_INTERVAL_NANOS, () -> {
-                if (isSatisfied()
-                        || environment.nanoTime() - since >= timeoutNanos
-                        || client.replies().isClosed()) {
+                if (isSatisfied() || WaitCommand.isExpired(client, environment.nanoTime() - since, timeoutNanos)) {
                     finish();
                 } else if (!answer.isDone()) {
                     askMembers();

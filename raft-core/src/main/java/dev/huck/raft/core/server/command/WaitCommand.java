@@ -22,6 +22,12 @@ import java.util.function.Consumer;
 final class WaitCommand {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /**
+     * The longest wait of a half-closed client, which may have disconnected and would keep its connection slot. It
+     * exceeds the time until a sync at any durability.
+     */
+    private static final long HALF_CLOSED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     private final RedisTopology topology;
     private final NodeEnvironment environment;
 
@@ -66,6 +72,13 @@ final class WaitCommand {
         return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
+    /** Whether a command must stop waiting, because of its timeout or because its client has disconnected. */
+    static boolean isExpired(GroupChannel client, long waitedNanos, long timeoutNanos) {
+        return waitedNanos >= timeoutNanos
+                || client.replies().isClosed()
+                || (client.replies().isLeaving() && waitedNanos >= HALF_CLOSED_TIMEOUT_NANOS);
+    }
+
     private void poll(
             GroupChannel client,
             long wanted,
@@ -73,9 +86,7 @@ final class WaitCommand {
             long timeoutNanos,
             CompletableFuture<Consumer<Reply>> answer) {
         long replicas = countReplicas(topology.view(), client.replies().highestIndexShown);
-        if (replicas >= wanted
-                || environment.nanoTime() - since >= timeoutNanos
-                || client.replies().isClosed()) {
+        if (replicas >= wanted || isExpired(client, environment.nanoTime() - since, timeoutNanos)) {
             answer.complete(reply -> reply.integer(replicas));
         } else {
             client.runner().schedule(POLL_INTERVAL_NANOS, () -> poll(client, wanted, since, timeoutNanos, answer));

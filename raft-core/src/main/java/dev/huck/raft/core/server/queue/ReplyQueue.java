@@ -143,7 +143,7 @@ public final class ReplyQueue {
     }
 
     /** Whether the client has disconnected or closed its sending side. */
-    boolean isLeaving() {
+    public boolean isLeaving() {
         return closed || inputEnded;
     }
 
