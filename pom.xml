@@ -19,6 +19,7 @@
   <description>Make any Java data structure a fault-tolerant cluster, with Raft and the Redis protocol.</description>
   <modules>
     <module>modules/huck-bom</module>
+    <module>testing/caching-javac</module>
     <module>raft-api</module>
     <module>raft-core</module>
     <module>modules/log-segment</module>
@@ -148,6 +149,8 @@
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire.version>3.6.1</maven-surefire.version>
+    <!-- The version that maven-compiler-plugin uses. -->
+    <plexus-compiler.version>2.17.0</plexus-compiler.version>
   </properties>
 
   <dependencyManagement>
@@ -761,6 +764,39 @@
         <module>testing/skipped-tests</module>
       </modules>
     </profile>
+    <!-- testing/caching-javac compiles every module but itself. The launchers' builds have no linters, and do without it. -->
+    <profile>
+      <id>caching-javac</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+        <file>
+          <missing>${basedir}/src/main/java/dev/huck/javac</missing>
+        </file>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerId>caching-javac</compilerId>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>dev.huck</groupId>
+                  <artifactId>caching-javac</artifactId>
+                  <version>${project.version}</version>
+                </dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <!-- A test that is selected by its name or its tag runs, whatever other tags it has. -->
     <profile>
       <id>selected-tests</id>
