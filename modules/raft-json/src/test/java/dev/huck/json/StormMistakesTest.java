@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a storm finds the usual mistakes in a typed service, and says where they are. */
 @Tag("ci")
 class StormMistakesTest {
+    private final AtomicInteger createdMachines = new AtomicInteger();
     private String chosenByTest = "";
 
     enum Colour {
@@ -207,5 +208,14 @@ class StormMistakesTest {
         String printed = printedBy(storm);
         assertTrue(printed.startsWith("SKIPPED ") && printed.contains("AtomicInteger"), printed);
         assertEquals("", printedBy(storm.withoutReloadingClasses()));
+    }
+
+    @Test
+    void fieldThatCannotBeCopiedIsNamed() {
+        String printed = printedBy(storm(() -> {
+            createdMachines.incrementAndGet();
+            return Machines.of(Diary.class, new CorrectPages());
+        }));
+        assertTrue(printed.startsWith("SKIPPED ") && printed.contains("[StormMistakesTest.createdMachines]"), printed);
     }
 }

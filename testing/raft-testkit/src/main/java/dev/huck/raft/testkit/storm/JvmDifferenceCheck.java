@@ -57,6 +57,10 @@ final class JvmDifferenceCheck {
                 skipped("the order of Set.of and Map.of", obstacle);
                 return;
             }
+            if (obstacle != null && !reloader.uncopiedFields().isEmpty()) {
+                obstacle += "; these fields can't be copied, and were null: " + reloader.uncopiedFields()
+                        + ". If the supplier of state machines needs one of them, create its value inside the supplier";
+            }
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             obstacle = e.getClass() == ReflectiveOperationException.class ? e.getMessage() : e.toString();
         }

@@ -49,14 +49,23 @@ final class ObjectCopier {
     private final JvmVariation variation;
     private final ClassLoader loader;
     private final IdentityHashMap<Object, LambdaSite> sites;
+    private final Set<String> uncopiedFields;
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
 
-    /** @param sites the sites of the lambdas that earlier copiers have found */
-    ObjectCopier(ProgramClasses program, JvmVariation variation, IdentityHashMap<Object, LambdaSite> sites) {
+    /**
+     * @param sites the sites of the lambdas that earlier copiers have found
+     * @param uncopiedFields receives the names of the fields that are left null
+     */
+    ObjectCopier(
+            ProgramClasses program,
+            JvmVariation variation,
+            IdentityHashMap<Object, LambdaSite> sites,
+            Set<String> uncopiedFields) {
         this.program = program;
         this.variation = variation;
         this.loader = new ProgramClassLoader(program, variation);
         this.sites = sites;
+        this.uncopiedFields = uncopiedFields;
     }
 
     @Nullable
@@ -170,6 +179,7 @@ final class ObjectCopier {
                         target.set(copy, copy(read(field, value)));
                     } catch (ReflectiveOperationException | IllegalArgumentException e) {
                         // If the supplier needs the field after all, its run fails, and the check is skipped.
+                        uncopiedFields.add(type.getSimpleName() + "." + field.getName());
                     }
                 }
             }
