@@ -217,7 +217,7 @@ class LiveRedisImportIT {
             Object[] impatient = {CLONE, "follow", redis.port(), "--to", node.port(), "--switch"};
             new BackgroundProgram(
                             folder, Map.of("HUCK_JVM", "-XX:TieredStopAtLevel=1 -Dhuck.switch.seconds=0"), impatient)
-                    .assertExits(1, "follow has to be running");
+                    .assertExits(1, "If it has stopped, its output says why");
             assertEquals("OK", ask(redis, "SET", "still", "writable"));
             follow(redis, node).assertExits(3, "no longer has the writes");
             assertEquals("2", node.ask("GET", "theirs"));

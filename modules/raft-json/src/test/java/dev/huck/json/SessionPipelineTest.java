@@ -146,6 +146,15 @@ class SessionPipelineTest {
     }
 
     @Test
+    void readThatTimesOutIsNotReportedAsPossiblyExecuted() throws InterruptedException {
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofSeconds(1));
+        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
+        answer("get", "UNKNOWN no quorum: the command may have been executed");
+        Throwable failure = assertThrows(CompletionException.class, read::join).getCause();
+        assertEquals("BUSY 'get' was not executed: no quorum", failure.getMessage());
+    }
+
+    @Test
     void writeOfADroppedGroupReachesNeitherTheNewGroupNorASessionThere() throws InterruptedException {
         CompletableFuture<Result> unknown = write("a");
         CompletableFuture<Result> refused = write("b");

@@ -204,6 +204,22 @@ class RatisClusterIT {
         assertEquals(count, await(leader, "PEEK", reply -> reply.startsWith(":")));
     }
 
+    /** A request to the paused member would outlast the test, as the request timeout is longer. */
+    @Test
+    void leadershipIsTransferredWhileAnyOtherMemberIsPaused() throws Exception {
+        requestTimeout = "10m";
+        startThree();
+        for (int paused = 0; paused < 3; paused++) {
+            int from = (paused + 1) % 3;
+            int to = (paused + 2) % 3;
+            awaitWhileLeading(from, from, "RAFT INFO state", "state Leader");
+            nodes.get(paused).pause();
+            transfer(from, to);
+            await(to, "RAFT INFO state", "state Leader"::equals);
+            nodes.get(paused).resume();
+        }
+    }
+
     @Test
     void removedMemberIsAddedAgainAndCatchesUpFromASnapshot() throws Exception {
         startThree();
