@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,8 @@ final class RatisMembershipChanger {
     private final RatisDivision ratis;
     private final RatisAgreedConfiguration agreed;
     private final ProgramSummary program;
-    private volatile boolean closed;
+    /** The gRPC context of all requests, which {@link #close} cancels. */
+    private final Context.CancellableContext requests = Context.ROOT.withCancellation();
     /** Whether the last attempt to join ended while a leader was sending this node its data. */
     private boolean isCatchingUp;
 
@@ -75,7 +77,7 @@ final class RatisMembershipChanger {
     }
 
     void close() {
-        closed = true;
+        requests.close();
         thread.close();
     }
 
@@ -84,11 +86,21 @@ final class RatisMembershipChanger {
         T run() throws IOException;
     }
 
+    /** Runs a call that fails when the node closes. A call that went on waiting would keep the node's directory locked. */
+    private <T> T runCancellably(BlockingCall<T> work) throws IOException {
+        Context previous = requests.attach();
+        try {
+            return work.run();
+        } finally {
+            requests.detach(previous);
+        }
+    }
+
     private CompletionStage<Void> runAsync(BlockingCall<RaftClientReply> work) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         thread.execute(() -> {
             try {
-                check(work.run());
+                check(runCancellably(work));
                 done.complete(null);
             } catch (HuckException e) {
                 done.completeExceptionally(e);
@@ -117,7 +129,7 @@ final class RatisMembershipChanger {
                     isCatchingUp = false;
                     end = System.nanoTime() + options.joinTimeout().toNanos();
                 }
-                if (e instanceof HuckException || closed || System.nanoTime() - end > 0) {
+                if (e instanceof HuckException || requests.isCancelled() || System.nanoTime() - end > 0) {
                     throw e;
                 }
                 LOG.debug("a node can't join yet", e);
@@ -137,7 +149,7 @@ final class RatisMembershipChanger {
     void join(NodeIdentityFile file, Consumer<Throwable> failed) {
         thread.execute(() -> {
             try {
-                retryUntilJoinTimeout(() -> isMember() || requestJoin(file));
+                retryUntilJoinTimeout(() -> isMember() || runCancellably(() -> requestJoin(file)));
             } catch (HuckException refusal) {
                 failed.accept(new HuckException.StartFailed(String.valueOf(refusal.getMessage()), null));
             } catch (IOException | RuntimeException e) {
@@ -175,6 +187,10 @@ final class RatisMembershipChanger {
                     throw new HuckException.Rejected(conflict);
                 }
                 requireSupportOfVersionInUse(info);
+                if (requests.isCancelled()) {
+                    // The checks above pass if they get no answer.
+                    throw new IOException("the node is closing");
+                }
                 if (folder.cluster() == null) {
                     file.setCluster(
                             group.getGroupId().getUuid(), options.learner() ? JoinMode.LEARNER : JoinMode.STAGING);
@@ -201,7 +217,7 @@ final class RatisMembershipChanger {
      */
     void promoteWhenLoaded(NodeIdentityFile file, LongSupplier appliedIndex) {
         thread.schedule(PROMOTION_INTERVAL_NANOS, () -> {
-            if (file.origin() != JoinMode.STAGING || closed) {
+            if (file.origin() != JoinMode.STAGING || requests.isCancelled()) {
                 return;
             }
             try {
@@ -225,8 +241,10 @@ final class RatisMembershipChanger {
     private void promoteIfWanted() throws IOException {
         RaftGroup group = group();
         Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
-        if (!options.learner() && !hasEnoughVoters(group, members) && members.replace(folder.name(), true, false)) {
-            check(setConfiguration(group, members));
+        if (!options.learner()
+                && !runCancellably(() -> hasEnoughVoters(group, members))
+                && members.replace(folder.name(), true, false)) {
+            check(runCancellably(() -> setConfiguration(group, members)));
         }
     }
 

@@ -30,10 +30,12 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.TimeDuration;
@@ -259,13 +261,16 @@ final class RatisServer {
     }
 
     private RaftClient open(RaftGroup of, @Nullable RaftPeerId leader, int attempts) {
+        RetryPolicy retries = RetryPolicies.retryUpToMaximumCountWithFixedSleep(
+                attempts, TimeDuration.valueOf(100, TimeUnit.MILLISECONDS));
         return RaftClient.newBuilder()
                 .setRaftGroup(of)
                 .setLeaderId(leader)
                 .setProperties(properties)
                 .setParameters(parameters)
-                .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(
-                        attempts, TimeDuration.valueOf(100, TimeUnit.MILLISECONDS)))
+                .setRetryPolicy(failure -> Context.current().isCancelled()
+                        ? RetryPolicy.NO_RETRY_ACTION
+                        : retries.handleAttemptFailure(failure))
                 .build();
     }
 

@@ -5,6 +5,7 @@ import static dev.huck.engine.ratis.RatisTestNodes.assertRejected;
 import static dev.huck.engine.ratis.RatisTestNodes.changeMembers;
 import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
 import static dev.huck.engine.ratis.RatisTestNodes.voters;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -25,6 +26,9 @@ import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -192,6 +196,23 @@ class RatisJoinTest {
                 counter.restore(in);
             }
         };
+    }
+
+    @Test
+    void nodeThatIsClosedDuringItsJoinUnlocksItsDirectory() throws Exception {
+        int port = FreeRatisPorts.next();
+        try (ServerSocket silent =
+                new ServerSocket(RatisMemberId.ratisPort(port), 1, InetAddress.getLoopbackAddress())) {
+            silent.setSoTimeout((int) TIMEOUT.toMillis());
+            Options joining = options("b", "b").join("127.0.0.1:" + port).build();
+            Node node = Node.open(joining, CounterState::machine);
+            try (Socket request = silent.accept()) {
+                assertTrue(request.getInputStream().read() >= 0);
+                node.close();
+                assertDoesNotThrow(() -> Node.open(joining, CounterState::machine))
+                        .close();
+            }
+        }
     }
 
     @Test
