@@ -168,6 +168,11 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     public void received(ByteBuffer bytes) {}
 
     @Override
+    public boolean isExemptFromIdleTimeout() {
+        return true;
+    }
+
+    @Override
     public synchronized void closed() {
         if (!isClosed) {
             isClosed = true;

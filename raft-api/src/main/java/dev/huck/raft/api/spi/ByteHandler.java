@@ -18,6 +18,15 @@ public interface ByteHandler {
     /** Called when the client has read enough for {@link ByteConnection#isWritable} to be true again. */
     default void writable() {}
 
+    /**
+     * Whether the client is waiting for a reply or for events, so that its silence is expected.
+     *
+     * @return true to keep the connection open beyond {@link dev.huck.raft.api.Options#idleTimeout}
+     */
+    default boolean isExemptFromIdleTimeout() {
+        return false;
+    }
+
     /** Called when either side has closed the connection. */
     default void closed() {}
 }

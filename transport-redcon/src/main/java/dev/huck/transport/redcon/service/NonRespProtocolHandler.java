@@ -60,7 +60,14 @@ public final class NonRespProtocolHandler extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext context) {
         socket.setReading(true); // the engine may have paused reading before a takeover
         socket.outbox().whenCaughtUp(this::writable);
+        socket.busyWhile(this::isExemptFromIdleTimeout);
         callService(() -> service = opener.apply(connection));
+    }
+
+    private boolean isExemptFromIdleTimeout() {
+        boolean[] isExempt = {false};
+        callService(() -> isExempt[0] = service.isExemptFromIdleTimeout());
+        return isExempt[0];
     }
 
     @Override

@@ -140,6 +140,11 @@ final class HttpConnection implements ByteHandler {
     }
 
     @Override
+    public synchronized boolean isExemptFromIdleTimeout() {
+        return isBusy || source != null;
+    }
+
+    @Override
     public synchronized void closed() {
         end();
         StreamSource ended = source;
