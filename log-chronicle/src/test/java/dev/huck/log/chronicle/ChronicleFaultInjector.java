@@ -24,12 +24,7 @@ final class ChronicleFaultInjector implements LogStoreFaults {
     public void damage(Path directory, LogEntry entry) throws IOException {
         int flipped = 0;
         for (ChronicleSegment segment : ChronicleSegment.list(directory)) {
-            byte[] bytes = Files.readAllBytes(segment.file());
-            int found = BitFlipper.flipAll(bytes, entry.payload());
-            if (found > 0) {
-                Files.write(segment.file(), bytes);
-            }
-            flipped += found;
+            flipped += BitFlipper.flipAll(segment.file(), entry.payload());
         }
         if (flipped == 0) {
             throw new IOException("entry " + entry.index() + " is not in " + directory);
