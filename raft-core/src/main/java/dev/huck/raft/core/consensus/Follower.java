@@ -99,6 +99,7 @@ final class Follower implements RoleState {
         boolean wrote = false;
         for (LogEntry entry : append.entries()) {
             if (entry.index() <= log.base().index()) {
+                checkAgainstCommittedTerm(entry.index(), entry.term());
                 continue;
             }
             if (entry.index() <= log.lastIndex()) {
@@ -116,6 +117,16 @@ final class Follower implements RoleState {
         // Entries are acknowledged once they are durable; a heartbeat is answered at once, so that a slow disk does not
         // look like a lost connection.
         owesReply |= !wrote;
+    }
+
+    /**
+     * Checks the leader's term at an index that this node has committed, and may have compacted. Terms never decrease
+     * within a log, so a term above that of the last committed entry proves a conflict.
+     */
+    private void checkAgainstCommittedTerm(long index, long term) {
+        if (raft.log.knowsTerm(raft.commit) && term > raft.log.termAt(raft.commit)) {
+            throw new Raft.CommittedEntriesLost(raft.commit, raft.term, index);
+        }
     }
 
     void persisted() {
@@ -157,6 +168,8 @@ final class Follower implements RoleState {
         installing = install;
         if (install.position().index() <= raft.commit) {
             // Never install a snapshot that covers only entries that this node has already committed.
+            checkAgainstCommittedTerm(
+                    install.position().index(), install.position().term());
             sendSnapshotReply(install, 0, true);
         } else if (!storing && raft.outbox.hardStateIsDurable()) {
             // The term must be durable before a snapshot chunk of that term is stored. Otherwise the chunk is ignored,
