@@ -257,6 +257,7 @@
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>4.2.18.Final</version><classifier>linux-x86_64</classifier></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>4.2.18.Final</version></artifactItem>
                 <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></artifactItem>
+                <artifactItem><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
               </artifactItems>
             </configuration>

@@ -113,6 +113,15 @@ record RecordedReleaseFiles(Path folder) {
         return javaCommand(withEngine(classPath(), engine), CLONE);
     }
 
+    /** Returns the command line that starts this release's coordinator. */
+    List<String> coordinatorCommand(Engine engine) throws IOException {
+        List<Path> jars = withEngine(classPath(), engine);
+        jars.removeIf(jar -> baseName(jar).startsWith("example-"));
+        jars.add(folder.resolve("programs/coordination.jar"));
+        jars.add(RepositoryPaths.resolve("testing/released/target/lib/pcollections-4.0.2.jar"));
+        return javaCommand(jars, "dev.huck.coordination.Coordinator");
+    }
+
     /** Whether this release can run a cluster with that layout and engine. */
     boolean supports(Layout layout, Engine engine) {
         return (layout == Layout.ONE_GROUP || has("data/clone-shards.zip"))

@@ -85,12 +85,15 @@ class RollingUpgradeIT {
 
     private static void awaitNewestVersions(NodeProcess node, Layout layout) throws Exception {
         for (String group : layout.groups()) {
-            Await.until("the newest protocol in " + group, () -> Long.valueOf(NEWEST_PROTOCOL)
-                    .equals(config(node, group, "protocol")));
+            Await.until("the newest protocol in " + group, () -> hasNewestProtocol(node, group));
         }
         try (RespTestClient client = layout.connect(node)) {
             Await.until("the newest commands", () -> Long.valueOf(0).equals(client.call("DELIFEQ", "lock", "owner")));
         }
+    }
+
+    static boolean hasNewestProtocol(NodeProcess node, String group) throws IOException {
+        return Long.valueOf(NEWEST_PROTOCOL).equals(config(node, group, "protocol"));
     }
 
     /** Returns a field of a group's {@code RAFT CONFIG}. */
@@ -116,10 +119,14 @@ class RollingUpgradeIT {
         // A release without groups answers with ERR.
         Await.until("the replicas of " + node.address(), () -> String.valueOf(node.ask("RAFT", "READY", "GROUPS"))
                 .matches("OK|.*\\bERR .*"));
+        transferLeadership(cluster, node);
+        writer.awaitAcknowledgedSince(System.nanoTime());
+    }
+
+    static void transferLeadership(ClusterProcesses cluster, NodeProcess node) throws Exception {
         Await.until(node.address() + " to lead", () -> {
             NodeProcess leader = cluster.awaitLeader();
             return leader == node || "OK".equals(leader.ask("RAFT", "TRANSFER", node.address()));
         });
-        writer.awaitAcknowledgedSince(System.nanoTime());
     }
 }
