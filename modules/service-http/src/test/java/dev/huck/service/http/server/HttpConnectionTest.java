@@ -2,6 +2,7 @@ package dev.huck.service.http.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
@@ -127,6 +128,17 @@ class HttpConnectionTest {
         assertTrue(connection.next().endsWith("\r\n\r\nat last\n"));
         assertTrue(connection.next().startsWith("HTTP/1.1 404 "));
         assertEquals(true, connection.reading);
+    }
+
+    @Test
+    void connectionIsExemptFromTheIdleTimeoutOnlyWhileItAwaitsAResponse() {
+        HttpConnection http = new HttpConnection(connection, resources, LONG_TIMEOUT);
+        http.received(bytes("GET /slow HTTP/1.1|"));
+        assertFalse(http.isExemptFromIdleTimeout());
+        http.received(bytes("|"));
+        assertTrue(http.isExemptFromIdleTimeout());
+        slow.complete(Response.text(200, "at last"));
+        assertFalse(http.isExemptFromIdleTimeout());
     }
 
     @Test

@@ -20,17 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("ci")
 class DiskStateStormTest {
-    private final AtomicInteger openStores = new AtomicInteger();
+    /** Static, because {@link Storm} can't copy this counter into its reloaded classes. */
+    private static final AtomicInteger OPEN_STORES = new AtomicInteger();
 
-    private Storm storm(Mistake mistake) {
-        return Storm.of(() -> new WordCountStore(mistake, openStores))
+    private static Storm storm(Mistake mistake) {
+        return Storm.of(() -> new WordCountStore(mistake, OPEN_STORES))
                 .commands(random -> Command.of(random.nextInt(3) == 0 ? "remove" : "add", "word" + random.nextInt(20)));
     }
 
     @Test
     void correctStorePassesAndIsClosedAfterwards() {
         storm(Mistake.NONE).seeds(2).run();
-        assertEquals(0, openStores.get());
+        assertEquals(0, OPEN_STORES.get());
     }
 
     @ParameterizedTest
@@ -47,13 +48,13 @@ class DiskStateStormTest {
     void stormNamesTheMistakeOfAStore(Mistake mistake, String expected) {
         StormFailure failure = assertThrows(StormFailure.class, storm(mistake).seeds(10)::run);
         assertTrue(String.valueOf(failure.getMessage()).contains(expected), failure::getMessage);
-        assertEquals(0, openStores.get());
+        assertEquals(0, OPEN_STORES.get());
     }
 
     /** Repeated, because the state machine thread may happen to close the store in time. */
     @RepeatedTest(20)
     void soloNodeHasClosedItsStoreWhenItsCloseReturns(@TempDir Path directory) throws Exception {
-        try (SoloNode node = new SoloNode(directory, () -> new WordCountStore(Mistake.NONE, openStores));
+        try (SoloNode node = new SoloNode(directory, () -> new WordCountStore(Mistake.NONE, OPEN_STORES));
                 Client client = node.client()) {
             assertEquals(
                     1,
@@ -61,8 +62,8 @@ class DiskStateStormTest {
                             .toCompletableFuture()
                             .get(30, TimeUnit.SECONDS)
                             .asLong());
-            assertEquals(1, openStores.get());
+            assertEquals(1, OPEN_STORES.get());
         }
-        assertEquals(0, openStores.get());
+        assertEquals(0, OPEN_STORES.get());
     }
 }
