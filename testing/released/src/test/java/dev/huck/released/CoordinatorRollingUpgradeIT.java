@@ -50,7 +50,7 @@ class CoordinatorRollingUpgradeIT {
             Await.until("the newest protocol", () -> RollingUpgradeIT.hasNewestProtocol(first, "default"));
             lock.passToWaiter(first);
             assertInstanceOf(List.class, first.askWithRetry("KEY", "GET", "/registered"));
-            assertEquals(1L, first.askWithRetry("SESSION", "CLOSE", lock.session(0)));
+            assertInstanceOf(Long.class, first.askWithRetry("SESSION", "CLOSE", lock.session(0)));
             assertNull(first.askWithRetry("KEY", "GET", "/registered"));
         }
     }
@@ -75,7 +75,8 @@ class CoordinatorRollingUpgradeIT {
         }
 
         void passToWaiter(NodeProcess node) throws IOException {
-            assertEquals(1L, node.askWithRetry("LOCK", "RELEASE", "/lock", token));
+            // The reply is 0 if the command was repeated after UNKNOWN.
+            assertInstanceOf(Long.class, node.askWithRetry("LOCK", "RELEASE", "/lock", token));
             heldRequest++;
             String state = String.valueOf(node.askWithRetry("LOCK", "GET", "/lock"));
             assertTrue(state.contains(session(heldRequest)) && state.contains("waiters, []"), state);

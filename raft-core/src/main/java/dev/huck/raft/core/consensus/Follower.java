@@ -88,6 +88,9 @@ final class Follower implements RoleState {
         round = Math.max(round, append.round());
         RaftLog log = raft.log;
         LogPosition previous = append.previous();
+        if (previous.index() < log.base().index()) {
+            checkAgainstCommittedTerm(previous.index(), previous.term());
+        }
         // Entries before the log's base are committed on this node, so they match the leader's entries.
         boolean matches = previous.index() < log.base().index() || log.contains(previous);
         if (!matches) {

@@ -121,7 +121,16 @@ final class LogReplicator {
                 && progress.nonce == 0
                 && (progress.match >= progress.catchUpTo || raft.now - progress.catchUpSince <= within)
                 && silentFor(progress) <= within
+                && hasEntryOfThisTerm(progress)
                 && hasAppliedItsJoin(progress);
+    }
+
+    /**
+     * Whether a peer has acknowledged an entry of this term. Until then, a learner may hold committed entries that the
+     * voters have lost in a power failure: it answers heartbeats, but stops when it receives the new entry.
+     */
+    boolean hasEntryOfThisTerm(PeerProgress peer) {
+        return raft.log.contains(new LogPosition(peer.match, raft.term));
     }
 
     /** A node that can't load its snapshot, or whose program is refused, stops before this is true, so it never becomes a voter. */

@@ -238,13 +238,8 @@ final class MembershipChanger {
         return next.isJoint() ? next : current.withRaisedMachineVersion();
     }
 
-    /**
-     * A member must also have an entry of this term. A member that has committed entries which the voters lost in a power
-     * failure answers heartbeats, but stops when it receives that entry.
-     */
     private boolean isCaughtUp(Member member) {
-        return leading.replication.isCaughtUp(member.storeId())
-                && leading.replication.matchIndexOf(member.storeId()) >= leading.firstIndexOfTerm;
+        return leading.replication.isCaughtUp(member.storeId());
     }
 
     private void completeRequests() {

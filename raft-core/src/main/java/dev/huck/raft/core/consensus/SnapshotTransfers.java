@@ -106,6 +106,7 @@ final class SnapshotTransfers {
         return raft.configuration().member(member.peer) != null
                 && member.mode == ReplicationMode.REPLICATE
                 && member.match >= raft.log.base().index()
+                && (raft.configuration().isVoter(member.peer) || replicator.hasEntryOfThisTerm(member))
                 && member.nonce == 0
                 && !isStalled(member)
                 && replicator.supportsProtocol2(member);

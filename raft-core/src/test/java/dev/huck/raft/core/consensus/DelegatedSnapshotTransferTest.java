@@ -85,6 +85,24 @@ class DelegatedSnapshotTransferTest {
         assertEquals(leader.id, behind.runningRaft().leader(), "the sender of a chunk is not taken for the leader");
     }
 
+    /** That learner's snapshot may cover entries that the voters have lost in a power failure. */
+    @Test
+    void learnerWithoutAnEntryOfTheLeadersTermIsNotAsked() {
+        cluster.cutOff.add(behind.id);
+        cluster.drop = message -> message.to() == LEARNER
+                && message instanceof RaftMessage.Append append
+                && !append.entries().isEmpty();
+        leader.step(new RaftEvent.TransferLeadership(voter.id));
+        cluster.deliverAll();
+        voter.step(new RaftEvent.TransferLeadership(leader.id));
+        cluster.deliverAll();
+        int earlierReads = reads(learner).size();
+        cluster.cutOff.clear();
+        cluster.run(200);
+        assertEquals(earlierReads, reads(learner).size());
+        assertFalse(reads(voter).isEmpty());
+    }
+
     @Test
     void nextChunkComesFromTheMemberThatSentTheFirst() {
         cluster.run(700);

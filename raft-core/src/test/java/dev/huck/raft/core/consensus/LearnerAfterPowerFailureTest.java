@@ -58,13 +58,25 @@ class LearnerAfterPowerFailureTest {
         assertEquals(List.of("later"), voter.commands());
     }
 
-    @Test
-    void learnerStopsIfItHasCompactedTheLostEntries() {
+    private void compactLostEntries() {
         LogPosition last = learner.runningRaft().last();
         learner.step(new RaftEvent.SnapshotSaved(new LogPosition(last.index() - 1, last.term())));
         learner.step(new RaftEvent.SnapshotSaved(last));
         assertTrue(learner.runningRaft().base().index() > firstLostIndex);
+    }
 
+    @Test
+    void learnerStopsIfAHeartbeatConflictsWithItsCompactedEntries() {
+        compactLostEntries();
+        long term = learner.runningRaft().term() + 1;
+        RaftMessage heartbeat = new RaftMessage.Append(
+                voter.id, learner.id, term, 1, 1, new LogPosition(firstLostIndex, term), List.of(), 0, null);
+        assertThrows(Raft.CommittedEntriesLost.class, () -> learner.step(new RaftEvent.MessageReceived(heartbeat)));
+    }
+
+    @Test
+    void learnerStopsIfItHasCompactedTheLostEntries() {
+        compactLostEntries();
         voter.start();
         assertEquals(firstLostIndex, assertThrows(Raft.CommittedEntriesLost.class, cluster::elect).from);
     }
