@@ -25,8 +25,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
@@ -106,20 +108,32 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
                 applied,
                 snapshotIndex,
                 members.stream()
+                        .map(member -> isIncoming(member.storeId(), configuration)
+                                ? member.withVotingStatus(Member.VotingStatus.INCOMING)
+                                : member)
                         .map(member -> member.describe(progress.getOrDefault(member.storeId(), OptionalLong.empty())))
                         .toList(),
-                host.environment().replica() == null
-                        ? known.configuration().describe(committed)
-                        : describe(configuration, known.configuration(), committed));
+                describe(configuration, known.configuration().describe(committed), committed));
     }
 
-    /** Describes Ratis's own configuration, on whose commit it depends whether a replica may be deleted. */
-    private static ConfigurationInfo describe(RaftConfiguration members, Configuration agreed, long committed) {
-        long index = members.getLogEntryIndex() + 1;
-        boolean isJoint = !members.getPreviousPeers().isEmpty();
-        ConfigurationInfo versions = agreed.describe(committed);
-        return new ConfigurationInfo(
-                index, index > 0 && index <= committed, isJoint, false, versions.protocol(), versions.machine());
+    /** Whether a member votes only in the new half of a joint configuration. */
+    static boolean isIncoming(long storeId, RaftConfiguration configuration) {
+        Predicate<RaftPeer> isMember = peer -> RatisMemberId.of(peer.getId()).store() == storeId;
+        return isJoint(configuration)
+                && configuration.getCurrentPeers().stream().anyMatch(isMember)
+                && configuration.getPreviousPeers().stream().noneMatch(isMember);
+    }
+
+    private static boolean isJoint(RaftConfiguration configuration) {
+        return !configuration.getPreviousPeers().isEmpty();
+    }
+
+    /** A group's replica reports the index of Ratis's own configuration, on whose commit its deletion depends. */
+    private ConfigurationInfo describe(RaftConfiguration members, ConfigurationInfo agreed, long commitIndex) {
+        boolean isReplica = host.environment().replica() != null;
+        long index = isReplica ? members.getLogEntryIndex() + 1 : agreed.index();
+        boolean isCommitted = isReplica ? index > 0 && index <= commitIndex : agreed.committed();
+        return new ConfigurationInfo(index, isCommitted, isJoint(members), false, agreed.protocol(), agreed.machine());
     }
 
     private long clusterId() {

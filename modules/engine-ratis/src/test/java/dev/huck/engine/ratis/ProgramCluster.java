@@ -11,6 +11,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.Voting;
 import dev.huck.raft.core.node.AbstractNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ final class ProgramCluster implements AutoCloseable {
             throwIfStopped(node);
             return node.health().isReady()
                     && ((AbstractNode) node).isProgramAnnounced()
-                    && node.status().members().stream().allMatch(member -> member.voter());
+                    && node.status().members().stream().allMatch(member -> member.voting() == Voting.VOTER);
         });
     }
 

@@ -9,6 +9,7 @@ import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Voting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,9 @@ final class RatisTestNodes {
     }
 
     static long voters(Node node) {
-        return members(node).stream().filter(each -> each.voter()).count();
+        return members(node).stream()
+                .filter(each -> each.voting() == Voting.VOTER)
+                .count();
     }
 
     /** Returns the members, and retries while Ratis reports none, as it does during a change of term. */

@@ -12,6 +12,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.Voting;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ final class GroupCluster implements AutoCloseable {
     void join(String id, String member, UnaryOperator<Options.Builder> more) throws Exception {
         Node node = start(id, options -> more.apply(options.join(node(member).address())));
         eventually(id + " to vote", () -> node.status().members().stream()
-                .anyMatch(each -> each.id().equals(id) && each.voter()));
+                .anyMatch(each -> each.id().equals(id) && each.voting() == Voting.VOTER));
     }
 
     void join(String id, String member) throws Exception {

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Voting;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.group.health.GroupEventLog;
@@ -66,7 +67,9 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events) implemen
                 .orElse("");
         List<MemberInfo> voters =
                 status.members().stream().filter(MemberInfo::voter).toList();
-        boolean votes = voters.stream().anyMatch(voter -> voter.storeId() == status.storeId());
+        // An incoming voter can't replace a stopped node in the old majority of a joint configuration.
+        boolean votes = voters.stream()
+                .anyMatch(voter -> voter.storeId() == status.storeId() && voter.voting() != Voting.INCOMING);
         return new ReplicaState(
                 groupId,
                 group,

@@ -7,7 +7,9 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.Gateway;
@@ -140,7 +142,7 @@ public final class TestCluster
     }
 
     /**
-     * Starts the cluster, and waits until all nodes are voters.
+     * Starts the cluster, and waits until all nodes are voters, so that any minority of them may be killed.
      *
      * @return this cluster
      */
@@ -178,12 +180,15 @@ public final class TestCluster
                 await("the first node to lead", () -> leads(0));
             }
         }
-        await("all nodes to vote", () -> nodes.stream()
-                .allMatch(node -> node.status().members().stream()
-                                .filter(member -> member.voter())
-                                .count()
-                        == size));
+        await("all nodes to vote", () -> nodes.stream().map(Node::status).allMatch(this::haveAllJoined));
         return this;
+    }
+
+    /** A joint configuration already lists its new voters, but still needs a majority of the old voters. */
+    private boolean haveAllJoined(NodeStatus status) {
+        return status.members().stream().filter(MemberInfo::voter).count() == size
+                && !status.configuration().joint()
+                && status.configuration().committed();
     }
 
     /**
