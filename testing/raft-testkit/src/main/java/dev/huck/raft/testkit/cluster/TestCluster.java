@@ -7,11 +7,11 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Voting;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.node.RaftNode;
 import java.io.IOException;
@@ -142,7 +142,8 @@ public final class TestCluster
     }
 
     /**
-     * Starts the cluster, and waits until all nodes are voters, so that any minority of them may be killed.
+     * Starts the cluster, and waits until all nodes have joined. They are then voters, unless the cluster has groups and
+     * has made some of them learners, as it does with more than five nodes.
      *
      * @return this cluster
      */
@@ -180,13 +181,14 @@ public final class TestCluster
                 await("the first node to lead", () -> leads(0));
             }
         }
-        await("all nodes to vote", () -> nodes.stream().map(Node::status).allMatch(this::haveAllJoined));
+        await("all nodes to join", () -> nodes.stream().map(Node::status).allMatch(this::haveAllJoined));
         return this;
     }
 
     /** A joint configuration already lists its new voters, but still needs a majority of the old voters. */
     private boolean haveAllJoined(NodeStatus status) {
-        return status.members().stream().filter(MemberInfo::voter).count() == size
+        return status.members().size() == size
+                && status.members().stream().noneMatch(member -> member.voting() == Voting.JOINING)
                 && !status.configuration().joint()
                 && status.configuration().committed();
     }
