@@ -49,7 +49,7 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups) {
      * @param name the group's name
      * @param leader the id of the node that leads now; empty for none
      * @param voters the ids of the nodes whose replicas vote
-     * @param healthyVoters those voters that respond, have caught up and are not stopping
+     * @param healthyVoters those voters that respond, have caught up, are not stopping, and are in no joint configuration
      * @param problems the worst first; empty for a healthy group
      */
     public record GroupHealth(

@@ -239,8 +239,11 @@ public final class ClusterProcesses implements AutoCloseable {
             for (NodeProcess node : alive()) {
                 Map<String, String> raft = node.info("raft");
                 if (raft.getOrDefault("raft_role", "").equals("leader")) {
+                    int voters = Integer.parseInt(raft.getOrDefault("raft_num_voting_nodes", "0"));
+                    // Ratis reports a joining node as a learner.
                     return raft.getOrDefault("raft_num_nodes", "").equals("" + count)
-                            && (raft.getOrDefault("raft_num_voting_nodes", "").equals("" + count)
+                            && voters >= Math.min(count, 3)
+                            && (voters == count
                                     || (node.ask("RAFT", "CONFIG") instanceof List<?> config
                                             && !config.toString().contains("joining")));
                 }

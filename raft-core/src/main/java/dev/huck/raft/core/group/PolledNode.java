@@ -5,7 +5,6 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Voting;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.group.health.GroupEventLog;
@@ -67,23 +66,24 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events) implemen
                 .orElse("");
         List<MemberInfo> voters =
                 status.members().stream().filter(MemberInfo::voter).toList();
-        // An incoming voter can't replace a stopped node in the old majority of a joint configuration.
-        boolean votes = voters.stream()
-                .anyMatch(voter -> voter.storeId() == status.storeId() && voter.voting() != Voting.INCOMING);
+        boolean votes = voters.stream().anyMatch(voter -> voter.storeId() == status.storeId());
         return new ReplicaState(
                 groupId,
                 group,
-                votes ? conditionOfVoter(replica) : ReplicaState.Condition.NOT_READY,
+                votes ? conditionOfVoter(replica, status) : ReplicaState.Condition.NOT_READY,
                 status.term(),
                 leader,
                 status.configuration().index(),
                 voters.stream().map(MemberInfo::id).toList());
     }
 
-    private ReplicaState.Condition conditionOfVoter(RunningReplica replica) {
+    private ReplicaState.Condition conditionOfVoter(RunningReplica replica, NodeStatus status) {
         ClusterAdmin cluster = replica.context().cluster();
         if (ReadinessCheck.of(cluster, replica.runner()).without(Health.LEADER).isReady()) {
-            return host.isStopping() ? ReplicaState.Condition.NOT_READY : ReplicaState.Condition.HEALTHY;
+            // A joint configuration also needs a majority of its old voters, which the reply does not list.
+            return host.isStopping() || status.configuration().joint()
+                    ? ReplicaState.Condition.NOT_READY
+                    : ReplicaState.Condition.HEALTHY;
         }
         return !replica.runner().startup().isStarting() && ReadinessCheck.isFailing(cluster, replica.runner())
                 ? ReplicaState.Condition.FAILING

@@ -23,7 +23,7 @@ public record ReplicaState(
     public enum Condition {
         /** The replica votes, and has caught up. */
         HEALTHY,
-        /** The replica is starting, joining, lagging or stopping. */
+        /** The replica is starting, joining, lagging or stopping, or its configuration is joint. */
         NOT_READY,
         /** A thread or the disk has stalled, or the state machine is out of service. */
         FAILING

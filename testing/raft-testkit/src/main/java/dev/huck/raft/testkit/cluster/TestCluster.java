@@ -7,6 +7,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
@@ -67,6 +68,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class TestCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The number of voters that a large cluster with shards keeps. */
+    private static final int MAX_VOTERS = 5;
 
     private final int size;
     private final Supplier<? extends Machine> machine;
@@ -142,7 +146,7 @@ public final class TestCluster
     }
 
     /**
-     * Starts the cluster, and waits until all nodes have joined. They are then voters, unless the cluster has groups and
+     * Starts the cluster, and waits until all nodes have joined. They are then voters, unless the cluster has shards and
      * has made some of them learners, as it does with more than five nodes.
      *
      * @return this cluster
@@ -181,16 +185,29 @@ public final class TestCluster
                 await("the first node to lead", () -> leads(0));
             }
         }
-        await("all nodes to join", () -> nodes.stream().map(Node::status).allMatch(this::haveAllJoined));
+        await("all nodes to join", () -> nodes.stream().allMatch(this::haveAllJoined));
         return this;
     }
 
     /** A joint configuration already lists its new voters, but still needs a majority of the old voters. */
-    private boolean haveAllJoined(NodeStatus status) {
+    private boolean haveAllJoined(Node node) {
+        NodeStatus status = node.status();
         return status.members().size() == size
+                && status.members().stream().filter(MemberInfo::voter).count() >= minVoters(node)
                 && status.members().stream().noneMatch(member -> member.voting() == Voting.JOINING)
                 && !status.configuration().joint()
                 && status.configuration().committed();
+    }
+
+    /**
+     * With shards, the cluster chooses its voters. Huck's engine then reports the nodes that are still joining, but on
+     * Ratis those nodes look like learners.
+     */
+    private int minVoters(Node node) {
+        if (options.get(0).shards() == 0) {
+            return size;
+        }
+        return node instanceof RaftNode ? 1 : Math.min(size, MAX_VOTERS);
     }
 
     /**
