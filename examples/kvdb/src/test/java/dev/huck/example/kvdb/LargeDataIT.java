@@ -58,16 +58,15 @@ class LargeDataIT {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void dataLargerThanTheHeapSurvivesAKillAndReachesANewNodeAndABackup() throws Exception {
         Path backup = folder.resolve("backup");
-        double restartSeconds;
         try (ClusterProcesses cluster = new ClusterProcesses(folder.resolve("cluster"), ENGINE).launcher("kvdb")) {
             cluster.jvm(JVM_FLAGS);
             cluster.grow(3);
             fill(cluster.awaitLeader());
-            restartSeconds = killAndRestart(cluster.awaitLeader());
+            killAndRestart(cluster.awaitLeader());
             NodeProcess fourth = joinUnderLoad(cluster);
             assertHasAllKeys(fourth);
             for (NodeProcess node : cluster.nodes()) {
-                report("peak resident memory of %s: %s", node.address(), peakResidentMemory(node));
+                report("peak resident memory of %s: %s", node.address(), processField(node, "status", "VmHWM:"));
                 assertFalse(node.stderr().contains("OutOfMemoryError"), node.stderr());
                 assertFalse(node.stderr().contains("WARNING:"), node.stderr());
             }
@@ -88,8 +87,6 @@ class LargeDataIT {
             report("restored the backup in %.1f s", secondsSince(start));
             assertHasAllKeys(node);
         }
-        // This check comes last, so that a busy computer still runs the other steps. Ratis is slower to start.
-        assertTrue(restartSeconds < 5 || IS_RATIS, "the restart took " + restartSeconds + " s");
     }
 
     /** The keys are written in random order, as RocksDB would not have to merge files of ascending keys. */
@@ -127,7 +124,7 @@ class LargeDataIT {
                 MEGABYTES, secondsSince(start), slowest, leader.stats().get("term"));
     }
 
-    private double killAndRestart(NodeProcess node) throws Exception {
+    private void killAndRestart(NodeProcess node) throws Exception {
         node.kill();
         long start = System.nanoTime();
         node.start();
@@ -135,15 +132,16 @@ class LargeDataIT {
         Await.until(
                 "the last key", () -> node.result("GET", key(written.get() - 1)).equals(last));
         awaitKeys(node);
-        double seconds = secondsSince(start);
-        report("restarted after kill -9 in %.1f s", seconds);
+        long megabytes = Long.parseLong(processField(node, "io", "wchar:")) >> 20;
+        report("restarted after kill -9 in %.1f s, and wrote %d MB", secondsSince(start), megabytes);
+        // Rebuilding the store from a snapshot or the log would write all data at least once.
+        assertTrue(megabytes < MEGABYTES, "the restart wrote " + megabytes + " MB");
         try (Stream<Path> files = Files.walk(node.data())) {
             assertEquals(
                     1,
                     files.filter(file -> file.toString().contains("librocksdbjni"))
                             .count());
         }
-        return seconds;
     }
 
     private NodeProcess joinUnderLoad(ClusterProcesses cluster) throws Exception {
@@ -233,10 +231,10 @@ class LargeDataIT {
         return client;
     }
 
-    private static String peakResidentMemory(NodeProcess node) throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + node.pid() + "/status")).stream()
-                .filter(line -> line.startsWith("VmHWM:"))
-                .map(line -> line.substring("VmHWM:".length()).strip())
+    private static String processField(NodeProcess node, String file, String label) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + node.pid() + "/" + file)).stream()
+                .filter(line -> line.startsWith(label))
+                .map(line -> line.substring(label.length()).strip())
                 .findFirst()
                 .orElseThrow();
     }
