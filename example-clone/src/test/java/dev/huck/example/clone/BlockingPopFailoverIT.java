@@ -81,6 +81,8 @@ class BlockingPopFailoverIT {
     void everyJobIsPoppedOnceDespiteLeaderFailuresAndDisconnects() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--forward").grow(3)) {
+            // The killed leader may have sent a reply without confirming it, and that job would be redelivered.
+            UnsentPopReplyCrashIT.redeliverAfter(cluster.awaitLeader(), 3_600_000);
             List<Future<?>> all = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 int client = i;
