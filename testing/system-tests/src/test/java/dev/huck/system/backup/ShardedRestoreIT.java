@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,7 @@ class ShardedRestoreIT {
     private static final int SHARDS = 12;
     private static final int VALUE_BYTES = 50_000;
     private static final int BATCH = 40;
+    private static final int SHARDS_TIMEOUT_SECONDS = 420;
 
     /** Nearly twice what a node accepts with {@link #JVM_FLAGS}. Each of the six nodes has half of the data. */
     private static final int VALUES = 4_400;
@@ -78,13 +80,20 @@ class ShardedRestoreIT {
         }
     }
 
-    /** Each further shard has its own timeout, because a restore of all may take minutes. */
+    /** The nodes load their shards at the same time, so even the first shard may take most of the restore's time. */
     private static void awaitShards(NodeProcess node) throws Exception {
-        for (int shards = 1; shards <= SHARDS; shards++) {
-            int groups = shards + 1;
-            Await.until(
-                    shards + " shards are ready",
-                    () -> String.valueOf(node.ask("RAFT", "GROUP", "LIST")).split("state, ready", -1).length > groups);
+        long start = System.nanoTime();
+        int reported = 0;
+        while (reported < SHARDS) {
+            String list = String.valueOf(node.ask("RAFT", "GROUP", "LIST"));
+            int ready = list.split("state, ready", -1).length - 2; // The list includes the default group.
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+            if (ready > reported) {
+                System.out.println(ready + " shards are ready after " + seconds + " s");
+                reported = ready;
+            }
+            assertTrue(seconds < SHARDS_TIMEOUT_SECONDS, list + "\n" + node.stderr());
+            Thread.sleep(250);
         }
     }
 
