@@ -68,13 +68,18 @@ final class RatisGroupEngine implements GroupEngine {
                     if (!older.isEmpty()) {
                         throw new HuckException.Rejected("ERR the first group needs all nodes to be up, and to run a"
                                 + " version of Huck with groups: start or update " + String.join(", ", older)
-                                + ", and omit --protocol-max");
+                                + ", and omit --protocol-max; if a node was only slow to respond, try again");
                     }
                 });
     }
 
     private CompletableFuture<List<String>> idUnlessSupported(RaftPeer member) {
         RatisMemberId name = RatisMemberId.of(member.getId());
+        if (name.store() == identity.name().store()) {
+            int protocolMax = host.options().protocolMax();
+            boolean isSupported = protocolMax == 0 || protocolMax >= GroupDirectory.MIN_PROTOCOL;
+            return CompletableFuture.completedFuture(isSupported ? List.of() : List.of(name.id()));
+        }
         return home.askVersions(name, 1)
                 .handle((report, failure) -> failure == null && hasGroups(report) ? List.of() : List.of(name.id()));
     }

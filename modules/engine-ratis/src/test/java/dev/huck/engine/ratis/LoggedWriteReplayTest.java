@@ -2,7 +2,6 @@ package dev.huck.engine.ratis;
 
 import static dev.huck.raft.api.Arity.arity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -178,8 +177,7 @@ class LoggedWriteReplayTest {
         @ValueSource(strings = {"default", "other"})
         void refusedProgramDoesNotRaiseTheVersion(String group) {
             cluster.start(0, adding("add", VersionRange.ONE));
-            assertFalse(cluster.send(0, "raft", "group", "create", "other", "replicas", 1)
-                    .isError());
+            cluster.send(0, "raft", "group", "create", "other", "replicas", 1).orThrow();
             assertEquals(2, sendTo(group, "add", 2).asLong());
             Supplier<Machine> slowToRefuse = () -> new Counter(
                     BOTH,
