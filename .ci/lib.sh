@@ -9,7 +9,8 @@ say() { printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 skipped() { printf 'SKIPPED %s\n' "$*" >>"$skips"; }
 
 finish() {
-  local status=$?
+  local status=$? job
+  for job in $(jobs -pr); do kill -- "-$job" 2>/dev/null || true; done
   say 'skipped'
   if [[ -s $skips ]]; then sort -u "$skips"; else echo 'nothing was skipped'; fi
   rm -f "$skips" "$scratch"
