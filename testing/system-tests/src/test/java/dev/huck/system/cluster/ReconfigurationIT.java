@@ -3,9 +3,12 @@ package dev.huck.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundKeyWriter;
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Engine;
 import dev.huck.harness.KeyAssertions;
+import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
@@ -16,6 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
@@ -95,6 +100,52 @@ class ReconfigurationIT {
             cluster.awaitVoters(3);
             KeyAssertions.assertHasKeys(cluster.awaitLeader(), "base:", 100);
             assertTrue(config(cluster.awaitLeader(), "state").equals("settled"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Layout.class)
+    void nodesCanExchangeTheirAddresses(Layout layout) throws Exception {
+        try (ClusterProcesses cluster = layout.cluster(Engine.HUCK, folder).grow(3)) {
+            layout.awaitGroups(cluster);
+            KeyAssertions.writeKeys(layout, cluster.awaitLeader(), "base:", 100);
+            List<NodeProcess> before = List.copyOf(cluster.nodes());
+            List<Object> oldAddresses = addresses(cluster.awaitLeader());
+            for (NodeProcess node : before) {
+                node.kill();
+            }
+            for (int i = 0; i < 3; i++) {
+                NodeProcess moved =
+                        before.get(i).movedToPort(before.get((i + 1) % 3).port());
+                if (i > 0) {
+                    moved.withoutOption("-j");
+                }
+                cluster.nodes().set(i, moved.start("-j", before.get(i).address()));
+            }
+            Await.until(
+                    "the new addresses in the configuration",
+                    () -> !addresses(cluster.awaitLeader()).equals(oldAddresses));
+            for (NodeProcess node : cluster.nodes()) {
+                Await.until("healthy groups", () -> "OK".equals(node.ask("RAFT", "CANSTOP")));
+                KeyAssertions.writeKeys(layout, node, node.port() + ":", 10);
+                KeyAssertions.assertHasKeys(layout, node, "base:", 100);
+            }
+        }
+    }
+
+    @Test
+    void memberServesAtTheAddressOfAMemberThatIsDown() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            List<NodeProcess> followers = cluster.others(cluster.awaitLeader());
+            for (NodeProcess follower : followers) {
+                follower.kill();
+            }
+            NodeProcess moved = followers.get(0).movedToPort(followers.get(1).port());
+            cluster.nodes().add(moved.start());
+            Await.until("the warning", () -> moved.stderr().contains("keeps this node's old address"));
+            for (NodeProcess node : cluster.alive()) {
+                KeyAssertions.writeKeys(node, node.port() + ":", 10);
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -166,6 +167,8 @@ public final class MembershipRequestHandler {
         if (!conflictingMembers.isEmpty()) {
             if (request.readmit()) {
                 readmit(newcomer, conflictingMembers, view.configuration());
+            } else if (existing != null && existing.nodeId().equals(newcomer.nodeId())) {
+                updateAddresses(newcomer, view.configuration());
             } else {
                 refuseConflict(newcomer, conflictingMembers.get(0));
             }
@@ -198,6 +201,32 @@ public final class MembershipRequestHandler {
                         && (member.nodeId().equals(newcomer.nodeId())
                                 || member.address().equals(newcomer.address())))
                 .toList();
+    }
+
+    /**
+     * Moves a member to an address at which the configuration lists another member, and moves that member, too. Members
+     * that have exchanged their addresses can't be moved one at a time, because no two members may share an address.
+     */
+    private void updateAddresses(Member moved, Configuration configuration) {
+        Map<String, Member> listed = new HashMap<>();
+        configuration.without(moved.storeId()).members().forEach(member -> listed.put(member.address(), member));
+        List<ConfigurationChange.Step> steps = new ArrayList<>(List.of(step(moved, configuration)));
+        Member displaced = listed.remove(moved.address());
+        while (displaced != null) {
+            String address = peers.lastKnownAddressOf(displaced.storeId());
+            if (address == null || address.equals(displaced.address())) {
+                reply(
+                        moved,
+                        false,
+                        "ERR the configuration keeps this node's old address while it lists member "
+                                + displaced.nodeId() + " at " + displaced.address() + ": start " + displaced.nodeId()
+                                + " at another address, or remove it if it is lost");
+                return;
+            }
+            steps.add(new ConfigurationChange.Update(displaced.storeId(), address, displaced.versions()));
+            displaced = listed.remove(address);
+        }
+        admit(moved, steps.toArray(ConfigurationChange.Step[]::new));
     }
 
     private void refuseConflict(Member newcomer, Member existing) {
@@ -256,9 +285,9 @@ public final class MembershipRequestHandler {
         });
     }
 
-    private void admit(Member newcomer, ConfigurationChange.Step step) {
+    private void admit(Member newcomer, ConfigurationChange.Step... steps) {
         admitting.add(newcomer.storeId());
-        change(ConfigurationChange.of(step), ended -> {
+        change(ConfigurationChange.of(steps), ended -> {
             HuckException problem = toException(ended, newcomer.address());
             if (admitting.remove(newcomer.storeId()) && problem == null) {
                 LOG.info("node {} added successfully", newcomer.address());

@@ -254,9 +254,7 @@ public final class SelfRegistration {
             }
         } else if (announcing && reply.message().startsWith(REFUSAL_PREFIX) && !lastAnswer.equals(reply.message())) {
             lastAnswer = reply.message();
-            LOG.warn(
-                    "the cluster does not recognise this node as a member: {}",
-                    lastAnswer.substring(REFUSAL_PREFIX.length()));
+            LOG.warn("the leader has refused this node's announcement: {}", lastAnswer.substring(REFUSAL_PREFIX.length()));
         }
     }
 

@@ -178,16 +178,18 @@ public final class PeerMessenger implements StateDigestChannel {
         senderAddresses.put(member.storeId(), member.address());
     }
 
+    /** The address from which a node last sent or announced itself, or this node's own address; null if unknown. */
+    public @Nullable String lastKnownAddressOf(long storeId) {
+        return storeId == self ? address : senderAddresses.get(storeId);
+    }
+
     /** The store ids of all nodes heard from. */
     public Set<Long> knownStoreIds() {
         return senderAddresses.stores();
     }
 
     public void send(ForwardingMessage message) {
-        String to = addressOf(message.to());
-        if (to != null) {
-            send(to, message.to(), message);
-        }
+        send(message.to(), message);
     }
 
     /** Sends a message to an address. The receiver is a store id, or 0 for whichever node runs there. */

@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.MembershipChangePlan;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
@@ -215,5 +216,40 @@ class MembershipRequestHandlerTest {
         sent.clear();
         handler.onJoinRequest(new JoinRequest(moved, true, false), 1, alone);
         assertEquals(Set.of("elsewhere:2"), sent.keySet(), "what was passed on goes no further");
+    }
+
+    /** Announces a member's address to the leader, which is member 1 and runs at {@code host:1}. */
+    private void announce(long id, String address, Configuration configuration) {
+        handler.onJoinRequest(
+                new JoinRequest(at(id, address), false, false, new LogPosition(1, 4)),
+                1,
+                viewWithLeader(1, configuration));
+    }
+
+    private static Member at(long id, String address) {
+        return member(id).at(address, Member.SupportedVersions.CURRENT);
+    }
+
+    @Test
+    void membersThatExchangedTheirAddressesAreUpdatedInOneChange() {
+        Configuration before = new Configuration(
+                1, List.of(at(1, "host:2"), at(2, "host:3"), at(3, "host:1")), Configuration.Settings.DEFAULT);
+        announce(2, "host:2", before);
+        assertEquals(List.of(), proposed, "the new address of member 3 is unknown");
+        announce(3, "host:3", before);
+        MembershipChangePlan plan =
+                MembershipChangePlan.of(before, ((RaftEvent.ChangeMembers) proposed.get(0)).change());
+        assertEquals(List.of(member(1), member(2), member(3)), plan.next().members());
+    }
+
+    @Test
+    void memberAtTheAddressOfASilentMemberIsNotToldThatADirectoryIsLost() {
+        Configuration three =
+                new Configuration(1, List.of(member(1), member(2), member(3)), Configuration.Settings.DEFAULT);
+        announce(2, "host:3", three);
+        assertEquals(List.of(), proposed);
+        String error = "ERR the configuration keeps this node's old address while it lists member n3 at host:3:"
+                + " start n3 at another address, or remove it if it is lost";
+        assertEquals(new JoinReply(2, false, error), sent.get("host:3"));
     }
 }

@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
@@ -83,6 +84,14 @@ class PeerMessengerTest {
         assertEquals(List.of("old:2", "host:2"), addressesOf(2));
         assertEquals(List.of("host:" + (1000 - MAX_NON_MEMBERS)), addressesOf(1000 - MAX_NON_MEMBERS));
         assertEquals(List.of(), addressesOf(1000 - MAX_NON_MEMBERS - 1));
+    }
+
+    @Test
+    void forwardingMessageReachesAMemberWhoseConfiguredAddressIsOutdated() {
+        configure(1, 1, 2);
+        receiveFrom(2);
+        peers.send(new ForwardingMessage.OpenLink(1, 2, 1, 1));
+        assertEquals(List.of("old:2", "host:2"), sentTo);
     }
 
     @Test
