@@ -95,8 +95,8 @@ public final class SimClusterHealth {
     }
 
     /**
-     * Whether there is a leader, its configuration has no pending changes, and all members have the same log and have
-     * applied it.
+     * Whether there is a leader, its configuration has no pending changes or outdated addresses, and all members have
+     * the same log and have applied it.
      */
     public boolean isConverged() {
         SimHost leader = cluster.leader();
@@ -122,7 +122,9 @@ public final class SimClusterHealth {
                 return false;
             }
         }
-        return true;
+        // A member that is gone may still be listed at an address that another member has taken.
+        return cluster.addresses().areAllAddressesCurrent(core)
+                || core.configuration().members().stream().anyMatch(member -> invariants.isGone(member.storeId()));
     }
 
     private boolean hasAppliedAll(SimHost host, Configuration configuration) {

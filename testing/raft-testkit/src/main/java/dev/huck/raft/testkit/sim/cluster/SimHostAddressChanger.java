@@ -43,8 +43,8 @@ public final class SimHostAddressChanger {
     }
 
     /**
-     * Stops all nodes and restarts them at new addresses. Every node is given the new address of one voter, and that
-     * voter is given the address of another voter.
+     * Stops all nodes and restarts them at new addresses; sometimes the voters exchange their addresses. Every node is
+     * given the new address of one voter, and that voter is given the address of another voter.
      */
     public boolean moveAll(SimRandom choice) {
         SimHost leader = cluster.leader();
@@ -64,10 +64,16 @@ public final class SimHostAddressChanger {
         int place = choice.nextInt(voters.size());
         SimHost known = voters.get(place);
         SimHost another = voters.get((place + 1) % voters.size());
+        List<String> before = voters.stream().map(SimHost::address).toList();
+        boolean votersExchange = place == 0;
         for (SimHost host : cluster.hosts()) {
             cluster.crash(host, false);
             String from = host.address();
-            host.move();
+            if (votersExchange && voters.contains(host)) {
+                host.moveTo(before.get((voters.indexOf(host) + 1) % voters.size()));
+            } else {
+                host.move();
+            }
             cluster.network().moved(host, from);
             world.trace(host.number(), "moves to " + host.address());
         }

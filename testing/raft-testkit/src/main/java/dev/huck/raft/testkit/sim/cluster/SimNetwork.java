@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimNetwork {
     /** Records that a host has moved to a new address. */
     void moved(SimHost host, String from) {
-        byAddress.remove(from);
+        byAddress.remove(from, host);
         byAddress.put(host.address(), host);
     }
 

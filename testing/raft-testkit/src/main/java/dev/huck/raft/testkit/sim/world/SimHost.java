@@ -116,8 +116,13 @@ public final class SimHost {
 
     /** Changes the address. No process may be running. */
     public void move() {
+        moveTo("10.0." + (moves + 1) + "." + (number + 1) + ":7481");
+    }
+
+    /** Takes an address that another host has left. No process may be running. */
+    public void moveTo(String other) {
         moves++;
-        address = "10.0." + moves + "." + (number + 1) + ":7481";
+        address = other;
     }
 
     public boolean isLearner() {
