@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,8 +113,7 @@ public final class ForcedClusterMarker {
             } catch (CorruptSnapshotException e) {
                 // Try the previous snapshot. The rest of the start reports the damage, and sets the file aside.
             } catch (IOException | RuntimeException e) {
-                throw new HuckException.StartFailed(
-                        "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
+                throw IncompatibleProgramException.unreadableSnapshot(e);
             }
         }
         return machines.get();

@@ -72,8 +72,7 @@ public final class StatePersistence {
         } catch (HuckException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            throw new HuckException.StartFailed(
-                    "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
+            throw IncompatibleProgramException.unreadableSnapshot(e);
         }
     }
 

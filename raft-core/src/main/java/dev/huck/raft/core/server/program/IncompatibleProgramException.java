@@ -69,6 +69,14 @@ public final class IncompatibleProgramException extends RuntimeException {
                 "this program contradicts the one that the cluster ran before. " + String.join(" ", conflicts), null);
     }
 
+    /** Returns the failure of a start whose state machine can't be restored. A snapshot does not name its program. */
+    public static HuckException unreadableSnapshot(Exception cause) {
+        return new HuckException.StartFailed(
+                "MACHINE the machine can't be restored from its snapshot, which is left unchanged (check that the"
+                        + " directory is not that of another program): " + cause,
+                cause);
+    }
+
     /**
      * Returns the failure with which the node stops.
      *

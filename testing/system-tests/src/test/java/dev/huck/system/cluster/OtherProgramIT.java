@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
+import dev.huck.harness.KeyAssertions;
 import dev.huck.harness.NodeProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that a mistyped {@code --join} does not make a clone a voter of a coordinator, or the reverse. */
+/** Tests a clone that a mistyped {@code --join} or directory leads to a coordinator, and the reverse. */
 @Tag("long")
-class OtherProgramJoinIT {
+class OtherProgramIT {
     @ParameterizedTest
     @EnumSource(Engine.class)
     void nodeOfAnotherProgramIsRefusedAndLeavesTheClusterAsItWas(Engine engine, @TempDir Path folder) throws Exception {
@@ -25,6 +26,23 @@ class OtherProgramJoinIT {
                         .grow(1)) {
             assertJoinIsRefused(clones, coordinators, "'coordinator', and this node runs 'clone'");
             assertJoinIsRefused(coordinators, clones, "'clone', and this node runs 'coordinator'");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Engine.class)
+    void startOnAnotherProgramsSnapshotSuggestsTheDirectoryAsTheCause(Engine engine, @TempDir Path folder)
+            throws Exception {
+        try (ClusterProcesses cluster = engine.cluster(folder).grow(1)) {
+            NodeProcess node = cluster.awaitLeader();
+            KeyAssertions.writeKeys(node, "key:", 10);
+            KeyAssertions.takeSnapshot(node);
+            node.terminate();
+            node.launcher("coordinator").launch();
+            assertEquals(1, node.awaitExit(), node.stderr());
+            assertTrue(node.stderr().contains("the directory is not that of another program"), node.stderr());
+            node.launcher("clone").start();
+            KeyAssertions.assertHasKeys(cluster.awaitLeader(), "key:", 10);
         }
     }
 
