@@ -100,7 +100,10 @@ final class RaftLibraryCluster implements AutoCloseable {
         for (BenchmarkedNodeProcess node : nodes) {
             Await.retrying("node that has applied " + commands + " commands", () -> {
                 String sum = node.ask(PeerProcessMain.SUM);
-                return sum.equals("" + commands) ? sum : null;
+                if (!sum.equals("" + commands)) {
+                    throw new IOException("node " + nodes.indexOf(node) + " has applied " + sum);
+                }
+                return sum;
             });
         }
     }
