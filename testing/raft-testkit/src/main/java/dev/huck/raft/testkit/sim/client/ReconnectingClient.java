@@ -7,7 +7,9 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,15 +115,13 @@ abstract class ReconnectingClient implements SimConnection.ClientEndpoint {
         }
     }
 
-    /** Reconnects to the node that has or had the given address. Returns false if there is no such node. */
+    /** Reconnects to the node that has the given address, or else had it. Returns false if there is no such node. */
     final boolean follow(String address) {
-        for (SimHost host : hosts) {
-            if (host.hasOrHadAddress(address)) {
-                reconnectTo(host.number() + 1);
-                return true;
-            }
-        }
-        return false;
+        Optional<SimHost> found = hosts.stream()
+                .filter(host -> host.hasOrHadAddress(address))
+                .max(Comparator.comparing(host -> host.address().equals(address)));
+        found.ifPresent(host -> reconnectTo(host.number() + 1));
+        return found.isPresent();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ public final class SimHost {
     private int copyOf;
 
     private String address;
-    private int moves;
+    private final List<String> earlierAddresses = new ArrayList<>();
     private boolean formed;
     private boolean learner;
     private boolean readmitted;
@@ -98,7 +99,7 @@ public final class SimHost {
 
     /** Whether the given address is or was this host's address. */
     public boolean hasOrHadAddress(String at) {
-        return at.substring(at.lastIndexOf('.')).equals(address.substring(address.lastIndexOf('.')));
+        return address.equals(at) || earlierAddresses.contains(at);
     }
 
     /** Returns the last configuration that the node used; empty for a new node. */
@@ -111,17 +112,17 @@ public final class SimHost {
     }
 
     public boolean hasMoved() {
-        return moves > 0;
+        return !earlierAddresses.isEmpty();
     }
 
     /** Changes the address. No process may be running. */
     public void move() {
-        moveTo("10.0." + (moves + 1) + "." + (number + 1) + ":7481");
+        moveTo("10.0." + (earlierAddresses.size() + 1) + "." + (number + 1) + ":7481");
     }
 
     /** Takes an address that another host has left. No process may be running. */
     public void moveTo(String other) {
-        moves++;
+        earlierAddresses.add(address);
         address = other;
     }
 
