@@ -228,7 +228,7 @@ public final class PeerMessenger implements StateDigestChannel {
      * Decodes a frame on the transport's thread, and passes the message on if it is meant for this node.
      *
      * @param onSender receives the sender's address, if the frame is for this node
-     * @return false if the frame is meant for another node or cluster
+     * @return false if the transport should close the link, because the frame is meant for another node or cluster
      */
     public boolean received(byte[] frame, Consumer<String> onSender, BiConsumer<PeerEnvelope, PeerMessage> sink) {
         PeerEnvelope envelope;
@@ -256,7 +256,8 @@ public final class PeerMessenger implements StateDigestChannel {
                 if (envelope.receiver() != 0 && envelope.clusterId() != 0 && envelope.clusterId() != clusterId) {
                     onForeignClusterMessage.accept(envelope.senderAddress());
                 }
-                return false;
+                // This node may have taken the receiver's address. The link then carries this node's messages, too.
+                return envelope.clusterId() == clusterId && isOwnAddressOutdated();
             }
             if (clusterId != 0 && envelope.clusterId() != clusterId) {
                 refuse(
@@ -272,6 +273,11 @@ public final class PeerMessenger implements StateDigestChannel {
         metrics.add("peer_bytes_received", frame.length);
         sink.accept(envelope, envelope.message());
         return true;
+    }
+
+    private boolean isOwnAddressOutdated() {
+        Member own = configuration.member(self);
+        return own != null && !own.address().equals(address);
     }
 
     /**

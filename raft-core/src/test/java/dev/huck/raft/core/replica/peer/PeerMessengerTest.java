@@ -129,6 +129,19 @@ class PeerMessengerTest {
         assertEquals(List.of("host:7"), senders);
     }
 
+    @Test
+    void movedNodeDropsAFrameForAnotherMemberButKeepsTheLink() {
+        configure(1, 1, 2);
+        List<PeerEnvelope> delivered = new ArrayList<>();
+        assertTrue(peers.received(frame(1, 2), sender -> {}, (envelope, taken) -> delivered.add(envelope)));
+        assertEquals(List.of(), delivered);
+        assertFalse(peers.received(frame(2, 2), sender -> {}, (envelope, taken) -> {}), "another cluster");
+
+        Member updated = new Member(1, "n1", "host:1", VotingStatus.VOTER, SupportedVersions.CURRENT);
+        peers.setConfiguration(new Configuration(2, List.of(updated), Settings.DEFAULT));
+        assertFalse(peers.received(frame(1, 2), sender -> {}, (envelope, taken) -> {}));
+    }
+
     private static byte[] frame(long cluster, long receiver) {
         RaftMessage message = new RaftMessage.RecoveryQuery(7, receiver, 1, 1);
         return PeerCodec.encode(
