@@ -68,14 +68,22 @@ class HuckMigrationIT {
                 () -> (shards == 0 || node.info("cluster").containsKey("shards")) && node.ask("DBSIZE") instanceof Long
                         ? node
                         : null);
-        Await.until(
-                "the replicas",
-                () -> node.ask("RAFT", "GROUP", "LIST") instanceof List<?> all
-                        && all.stream()
-                                .allMatch(group -> group instanceof List<?> fields
-                                        && fields.get(fields.indexOf("voters") + 1) instanceof List<?> voters
-                                        && voters.size() == nodes));
+        // Replicas are added one at a time, so each has its own timeout.
+        for (int voters = 1; voters <= (shards + 1) * nodes; voters++) {
+            int expected = voters;
+            Await.until(expected + " voters in all groups", () -> countVoters(node) >= expected);
+        }
         return cluster;
+    }
+
+    private static int countVoters(NodeProcess node) throws IOException {
+        int count = 0;
+        for (Object group : node.ask("RAFT", "GROUP", "LIST") instanceof List<?> all ? all : List.of()) {
+            if (group instanceof List<?> fields && fields.get(fields.indexOf("voters") + 1) instanceof List<?> voters) {
+                count += voters.size();
+            }
+        }
+        return count;
     }
 
     private static NodeProcess first(ClusterProcesses cluster) {
