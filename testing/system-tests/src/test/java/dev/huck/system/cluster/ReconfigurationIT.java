@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
@@ -133,8 +134,9 @@ class ReconfigurationIT {
         }
     }
 
-    @Test
-    void memberServesAtTheAddressOfAMemberThatIsDown() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberServesAtTheAddressOfAMemberThatIsDown(boolean leads) throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
             List<NodeProcess> followers = cluster.others(cluster.awaitLeader());
             for (NodeProcess follower : followers) {
@@ -142,6 +144,12 @@ class ReconfigurationIT {
             }
             NodeProcess moved = followers.get(0).movedToPort(followers.get(1).port());
             cluster.nodes().add(moved.start());
+            NodeProcess other = cluster.alive().get(0);
+            // RAFTLEADER, which awaitLeader uses, names the moved node's old address.
+            Await.until("the transfer", () -> {
+                (leads ? other : moved).ask("RAFT", "TRANSFER");
+                return "leader".equals((leads ? moved : other).info("raft").get("raft_role"));
+            });
             Await.until("the warning", () -> moved.stderr().contains("keeps this node's old address"));
             for (NodeProcess node : cluster.alive()) {
                 KeyAssertions.writeKeys(node, node.port() + ":", 10);

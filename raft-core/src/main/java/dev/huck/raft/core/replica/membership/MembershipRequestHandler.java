@@ -215,12 +215,7 @@ public final class MembershipRequestHandler {
         while (displaced != null) {
             String address = peers.lastKnownAddressOf(displaced.storeId());
             if (address == null || address.equals(displaced.address())) {
-                reply(
-                        moved,
-                        false,
-                        "ERR the configuration keeps this node's old address while it lists member "
-                                + displaced.nodeId() + " at " + displaced.address() + ": start " + displaced.nodeId()
-                                + " at another address, or remove it if it is lost");
+                reply(moved, false, SelfRegistration.addressConflict(displaced));
                 return;
             }
             steps.add(new ConfigurationChange.Update(displaced.storeId(), address, displaced.versions()));

@@ -150,6 +150,13 @@ public final class SelfRegistration {
         return configuration.members().stream().map(Member::address).collect(Collectors.joining(", "));
     }
 
+    /** Returns the error for a moved node whose address can't be recorded before another member has moved. */
+    static String addressConflict(Member displaced) {
+        return REFUSAL_PREFIX + "the configuration keeps this node's old address while it lists member "
+                + displaced.nodeId() + " at " + displaced.address() + ": start " + displaced.nodeId()
+                + " at another address, or remove it if it is lost";
+    }
+
     // ---- joining
 
     /**
@@ -252,9 +259,15 @@ public final class SelfRegistration {
                 lastAnswer = reply.message();
                 LOG.info("the cluster at {} can't accept this node yet: {}; retrying", joining, lastAnswer);
             }
-        } else if (announcing && reply.message().startsWith(REFUSAL_PREFIX) && !lastAnswer.equals(reply.message())) {
-            lastAnswer = reply.message();
-            LOG.warn("the leader has refused this node's announcement: {}", lastAnswer.substring(REFUSAL_PREFIX.length()));
+        } else if (announcing && reply.message().startsWith(REFUSAL_PREFIX)) {
+            warnOfRefusal(reply.message());
+        }
+    }
+
+    private void warnOfRefusal(String error) {
+        if (!lastAnswer.equals(error)) {
+            lastAnswer = error;
+            LOG.warn("the leader has refused this node's announcement: {}", error.substring(REFUSAL_PREFIX.length()));
         }
     }
 
@@ -417,6 +430,11 @@ public final class SelfRegistration {
             return;
         }
         if (seen.leader() == self.storeId()) {
+            for (Member other : seen.configuration().members()) {
+                if (other.address().equals(self.address()) && seen.silent().contains(other.storeId())) {
+                    warnOfRefusal(addressConflict(other));
+                }
+            }
             host.propose(ConfigurationChange.of(
                     new ConfigurationChange.Update(self.storeId(), self.address(), announced.versions())));
         } else {
