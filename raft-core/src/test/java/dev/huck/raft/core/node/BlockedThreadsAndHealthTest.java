@@ -123,7 +123,8 @@ class BlockedThreadsAndHealthTest {
         resultOf(blocked);
         assertEquals(List.of(), failedChecks());
         clockOffset.addAndGet(TimeUnit.SECONDS.toNanos(StuckCommandDetector.STUCK_AFTER_SECONDS));
-        assertEquals(List.of(names), failedChecks());
+        // A thread that was in the middle of a task when the clock jumped looks stuck until that task ends.
+        await().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> assertEquals(List.of(names), failedChecks()));
         assertFalse(node.health().isReady());
     }
 
