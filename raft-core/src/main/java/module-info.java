@@ -19,6 +19,8 @@ module dev.huck.raft.core {
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.engine to
             dev.huck.raft.testkit;
+    exports dev.huck.raft.core.model.coverage to
+            dev.huck.raft.testkit;
     exports dev.huck.raft.core.model.entry to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.platform.env to

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage.RecoveryQuery;
 import dev.huck.raft.core.model.message.RaftMessage.RecoveryQueryReply;
@@ -119,6 +120,7 @@ final class DataLossRecovery {
     /** Ends the recovery if the log is known to match the current leader's log up to the recovery target. */
     void verified(long index) {
         if (target >= 0 && nonceTerm == raft.term && index >= target) {
+            CoverageMark.RECOVERY_ENDS_BY_CATCHING_UP.reach();
             end();
         }
     }
@@ -129,6 +131,7 @@ final class DataLossRecovery {
      */
     void elected() {
         if (isActive()) {
+            CoverageMark.RECOVERY_ENDS_BY_ELECTION.reach();
             end();
         }
     }
@@ -215,6 +218,8 @@ final class DataLossRecovery {
         for (RecoveryQueryReply answer : answers.values()) {
             newest = answer.configuration().index() > newest.index() ? answer.configuration() : newest;
         }
+        CoverageMark.RECOVERY_ASKS_NEWER_CONFIGURATION.reachIf(
+                newest.index() > raft.configuration().index());
         return newest;
     }
 
@@ -236,6 +241,7 @@ final class DataLossRecovery {
     }
 
     RecoveryQueryReply reply(RecoveryQuery asked) {
+        CoverageMark.RECOVERY_COUNTS_STUCK_REPAIR.reachIf(!isActive() && raft.repair.isStuck());
         return new RecoveryQueryReply(
                 raft.self,
                 asked.from(),
@@ -253,6 +259,7 @@ final class DataLossRecovery {
             return;
         }
         if (answer.hearsLeader()) {
+            CoverageMark.RECOVERY_HEARS_OF_LEADER.reach();
             forgetAnswers(); // This node will hear from that leader too, or from its successor.
             return;
         }
@@ -276,6 +283,7 @@ final class DataLossRecovery {
         boolean had = bestLogEnd != null;
         bestLogEnd = knownConfigurations().allMatch(each -> each.isQuorum(remembers)) ? null : bestLogEnd();
         if (bestLogEnd != null && !had) {
+            CoverageMark.RECOVERY_ACCEPTS_LOSS.reach();
             raft.outbox.add(new RaftEffect.DataLossAccepted(bestLogEnd));
         }
     }
@@ -300,6 +308,7 @@ final class DataLossRecovery {
                 && answers.containsKey(voter)
                 && !answers.get(voter).recovering();
         boolean enough = newest.isQuorum(counts);
+        CoverageMark.RECOVERY_COUNTS_ONLY_INTACT_QUORUM.reachIf(enough);
         LogPosition found = enough ? LogPosition.START : raft.repair.restorablePosition();
         for (RecoveryQueryReply answer : answers.values()) {
             if ((!enough || counts.test(answer.from())) && LogEntryCodec.isMoreUpToDate(answer.last(), found)) {

@@ -3,6 +3,7 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 
 /** Passes each event to the component of the consensus core that handles it. */
 final class EventDispatcher implements RaftEvent.Handler {
@@ -138,6 +139,7 @@ final class EventDispatcher implements RaftEvent.Handler {
     public void on(RaftEvent.StateMachineSuspect distrusted) {
         raft.applyScheduler.markSuspect();
         if (raft.role instanceof Leader leading) {
+            CoverageMark.SUSPECT_LEADER_TRANSFERS.reach();
             leading.transfer(0);
         }
     }

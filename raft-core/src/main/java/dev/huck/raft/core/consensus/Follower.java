@@ -2,6 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
@@ -171,6 +172,7 @@ final class Follower implements RoleState {
         installing = install;
         if (install.position().index() <= raft.commit) {
             // Never install a snapshot that covers only entries that this node has already committed.
+            CoverageMark.SNAPSHOT_ALREADY_COMMITTED.reach();
             checkAgainstCommittedTerm(
                     install.position().index(), install.position().term());
             sendSnapshotReply(install, 0, true);
@@ -214,6 +216,7 @@ final class Follower implements RoleState {
         if (chunk.total() == 0 || chunk.position().index() < request.base()) {
             sendChunkUnavailable(request, false);
         } else {
+            CoverageMark.SNAPSHOT_SENT_BY_MEMBER.reach();
             raft.send(new InstallSnapshot(
                     raft.self,
                     request.peer(),

@@ -3,6 +3,7 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
@@ -67,11 +68,13 @@ final class Leader implements RoleState {
     }
 
     void open() {
+        CoverageMark.JOINT_CONFIGURATION_INHERITED.reachIf(raft.configuration().isJoint());
         replication.open();
         raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, LogEntryCodec.noop(raft.stamp(0))));
         raft.recovery.elected();
         sendHeartbeat();
         if (raft.applyScheduler.isSuspect()) {
+            CoverageMark.SUSPECT_NODE_ELECTED.reach();
             transfer(0);
         }
     }
@@ -95,16 +98,19 @@ final class Leader implements RoleState {
             wasPaused = false;
         } else if (!wasPaused || raft.now >= keepLeadingUntil) {
             // Stepping down stops the heartbeats, so that a node that can reach a quorum may take over.
+            CoverageMark.LEADER_LOSES_QUORUM.reach();
             raft.becomeFollower(raft.term);
             return;
         }
         if (transferee != 0 && raft.now >= transferUntil) {
+            CoverageMark.TRANSFER_TIMES_OUT.reach();
             declined.add(transferee);
             transferee = 0;
         }
         long ahead = replication.voterAheadOf(raft.applyScheduler.applied());
         notBehindAt = ahead == 0 ? raft.now : notBehindAt;
         if (isStalled(2) || mustStepDownAsSuspect()) {
+            CoverageMark.LEADER_STALLS.reachIf(isStalled(2));
             raft.becomeFollower(raft.term);
             return;
         }
@@ -165,6 +171,7 @@ final class Leader implements RoleState {
         replication.heartbeat();
         if (transferee != 0 && timeoutNowSent) {
             // Repeat TimeoutNow, because the first message may have been lost.
+            CoverageMark.TRANSFER_REPEATS_TIMEOUT_NOW.reach();
             raft.send(new TimeoutNow(raft.self, transferee, raft.term));
         }
     }
@@ -310,6 +317,7 @@ final class Leader implements RoleState {
      */
     void diskStalled() {
         if (!raft.configuration().isSoleVoter(raft.self)) {
+            CoverageMark.LEADER_DISK_HANGS.reach();
             raft.becomeFollower(raft.term);
         }
     }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.model.message.RaftMessage.FetchEntries;
@@ -114,7 +115,15 @@ final class LogRepair {
         }
         Configuration ahead = tail.configuration();
         LogPosition last = raft.log.last();
-        return ahead != null && ahead.index() > last.index() && !tail.contradicts(last) ? ahead : known;
+        if (ahead == null || tail.contradicts(last)) {
+            return known;
+        }
+        if (ahead.index() <= last.index()) {
+            CoverageMark.REPAIR_DROPS_REPLACED_CONFIGURATION.reachIf(ahead.index() > known.index());
+            return known;
+        }
+        CoverageMark.REPAIR_USES_SALVAGED_CONFIGURATION.reach();
+        return ahead;
     }
 
     /** Whether the current log is known to be a prefix of the log as it was before the damage. */
@@ -132,6 +141,7 @@ final class LogRepair {
         // A later leader had different entries at these indexes, so the entries that were lost here were never
         // committed.
         if (!LogEntryCodec.isMoreUpToDate(tail.last(), last) || tail.contradicts(last)) {
+            CoverageMark.REPAIR_ENDS_BY_CONTRADICTION.reachIf(tail.contradicts(last));
             end();
             return;
         }
@@ -202,8 +212,10 @@ final class LogRepair {
                 .filter(entry -> entry.index() <= known.index()
                         && (answer.holds().equals(known) || (oneTerm && entry.term() == known.term())))
                 .toList();
+        CoverageMark.REPAIR_FETCHES_ENTRIES.reachIf(!same.isEmpty());
         if (!same.isEmpty() && !isOld) {
             // The sender's log contains this position and a known position of the old log, so this
+            CoverageMark.REPAIR_PROVES_PREFIX.reach();
             repaired = answer.previous();
             // log is a prefix of the old one.
         }
@@ -244,6 +256,8 @@ final class LogRepair {
         if (raft.log.contains(request.previous()) && next <= raft.log.lastIndex()) {
             raft.outbox.add(new RaftEffect.ReadEntries(servedFetchToken, next, raft.limits.appendBytes()));
         } else if (salvaged != null && salvaged.has(next) && sharesEntry(salvaged, request)) {
+            CoverageMark.REPAIR_SERVED_FROM_SALVAGED_TAIL.reach();
+            CoverageMark.REPAIR_SERVED_AFTER_OWN_GAP.reachIf(!salvaged.contained(request.previous()));
             servedFromSalvaged = true;
             raft.outbox.add(new RaftEffect.ReadSalvagedTail(servedFetchToken, next, raft.limits.appendBytes()));
         } else {

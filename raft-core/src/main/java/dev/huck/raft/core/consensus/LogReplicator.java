@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.PeerProgress.ReplicationMode;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.Applied;
@@ -359,6 +360,7 @@ final class LogReplicator {
      * Restarts the peers' reply timers after a process pause, because the pause would distort the measured reply times.
      */
     void resetTimingAfterPause() {
+        CoverageMark.LEADER_RESUMES_WITH_APPENDS_IN_FLIGHT.reachIf(maxInflightMessages() > 0);
         peers.forEach(peer -> peer.matchMovedAt = raft.now);
     }
 
@@ -374,6 +376,7 @@ final class LogReplicator {
         if (bytes > raft.limits.windowBytes() && !peer.inflight.isEmpty()) {
             // A peer accepts a message larger than the window only while no other message is queued there; otherwise it
             // drops the message.
+            CoverageMark.OVERSIZED_ENTRY_WAITS.reach();
             peer.oversizedIndex = peer.next;
             return;
         }
@@ -431,6 +434,7 @@ final class LogReplicator {
             long agreed = reply.hint().index() < raft.log.base().index()
                     ? reply.hint().index()
                     : raft.log.lastPossibleMatch(reply.hint());
+            CoverageMark.MATCH_INDEX_LOWERED.reachIf(agreed < peer.match);
             // Trust the peer's latest report, even if it is lower than the match index so far.
             peer.match = Math.min(peer.match, agreed);
             peer.acknowledged = Math.min(peer.acknowledged, agreed);

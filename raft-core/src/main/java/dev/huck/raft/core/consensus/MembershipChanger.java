@@ -7,6 +7,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.MembershipChangePlan;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import java.util.ArrayList;
@@ -115,6 +116,7 @@ final class MembershipChanger {
         } else if (hasResponsiveQuorum(plan.next(), waiting.round)) {
             accept(waiting.event, plan);
         } else if (leading.raft.now >= waiting.round.until) {
+            CoverageMark.CHANGE_LACKS_RESPONSIVE_QUORUM.reach();
             refuse(waiting.event, RejectionReason.UNFIT_VOTERS, unfit(plan.next(), waiting.round));
         } else {
             pendingChange = waiting;
@@ -123,6 +125,8 @@ final class MembershipChanger {
 
     private void accept(RaftEvent.ChangeMembers event, MembershipChangePlan plan) {
         if (!plan.next().equals(leading.raft.configuration())) {
+            CoverageMark.PLANNED_CHANGE_CANCELLED.reachIf(
+                    leading.raft.configuration().isPlanned() && !plan.next().isPlanned());
             append(plan.next());
         }
         requests.add(new AcceptedChange(
@@ -183,6 +187,7 @@ final class MembershipChanger {
         Member me = current.member(raft.self);
         if (me == null || !me.votesInNew()) {
             // This leader is no longer a voter in the committed configuration, so it hands over and steps down.
+            CoverageMark.REMOVED_LEADER_STEPS_DOWN.reach();
             long transferee = leading.replication.mostUpToDateVoter(new TreeSet<>());
             if (transferee != 0) {
                 raft.send(new TimeoutNow(raft.self, transferee, raft.term));
@@ -217,6 +222,7 @@ final class MembershipChanger {
         }
         promotion = round;
         if (hasResponsiveQuorum(next, round)) {
+            CoverageMark.LEARNER_PROMOTED.reach();
             append(next);
         }
     }

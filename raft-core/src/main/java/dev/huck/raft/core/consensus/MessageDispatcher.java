@@ -1,6 +1,7 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
@@ -37,6 +38,7 @@ final class MessageDispatcher implements RaftMessage.Handler {
             if (message instanceof RequestVote ask && !ask.transfer() && raft.voter.isLeaderAlive()) {
                 // Dissertation §4.2.3: a server that is in contact with its leader ignores the vote request and does
                 // not adopt its term.
+                CoverageMark.VOTE_IGNORED_BESIDE_LEADER.reach();
                 return;
             }
             raft.becomeFollower(message.term());
@@ -55,6 +57,7 @@ final class MessageDispatcher implements RaftMessage.Handler {
     public void on(PreVoteReply reply) {
         if (raft.role instanceof Candidate candidate) {
             if (provesOwnRemoval(reply.committed())) {
+                CoverageMark.CANDIDATE_LEARNS_OF_REMOVAL.reach();
                 raft.commitTo(Math.max(raft.commit, reply.committed().index()));
                 raft.becomeFollower(raft.term);
             } else {

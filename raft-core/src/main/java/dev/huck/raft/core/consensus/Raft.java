@@ -9,6 +9,7 @@ import dev.huck.raft.core.model.cluster.ConfigurationHistory;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.message.RaftMessage;
@@ -558,6 +559,9 @@ public final class Raft {
         if (from <= commit) {
             throw new CommittedEntriesLost(commit, term, from);
         }
+        CoverageMark.CONFLICTING_ENTRIES_TRUNCATED.reach();
+        CoverageMark.CONFIGURATION_TRUNCATED.reachIf(configurations.current().index() >= from);
+        CoverageMark.UNWRITTEN_ENTRIES_TRUNCATED.reachIf(log.persisted() < log.lastIndex());
         log.truncateSuffix(from);
         configurations.truncateSuffix(from);
         outbox.truncateSuffix(from);
@@ -574,10 +578,12 @@ public final class Raft {
     void installed(LogPosition position, Configuration configuration, long stamp) {
         if (position.index() > commit) {
             if (log.contains(position)) {
+                CoverageMark.SNAPSHOT_ALREADY_IN_LOG.reach();
                 commit = position.index(); // All entries that a snapshot covers are committed.
             } else if (role instanceof Leader) {
                 throw new AssertionError("a leader lacks " + position + ", which is committed");
             } else {
+                CoverageMark.SNAPSHOT_REPLACES_LOG.reach();
                 log.reset(position);
                 outbox.reset(position);
                 configurations.reset(configuration);

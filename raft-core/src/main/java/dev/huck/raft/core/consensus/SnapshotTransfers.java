@@ -2,6 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.core.consensus.PeerProgress.ReplicationMode;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
 import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
@@ -75,6 +76,7 @@ final class SnapshotTransfers {
             if (none.reading()) {
                 peer.readingAt = raft.now;
             } else {
+                CoverageMark.SNAPSHOT_SOURCE_DECLINES.reach();
                 switchSnapshotSource(peer);
             }
         }
@@ -114,9 +116,11 @@ final class SnapshotTransfers {
 
     /** Whether a member responds but stores no entries: its disk may hang, and then it can't read a snapshot either. */
     private boolean isStalled(PeerProgress member) {
-        return !member.inflight.isEmpty()
+        boolean isStalled = !member.inflight.isEmpty()
                 && raft.now - member.matchMovedAt
                         > SOURCE_TIMEOUTS * raft.settings().electionMaxNanos();
+        CoverageMark.SNAPSHOT_SOURCE_STALLED.reachIf(isStalled);
+        return isStalled;
     }
 
     /** How many peers a member is sending a snapshot to. */
@@ -187,11 +191,13 @@ final class SnapshotTransfers {
     /** Requests a chunk again after the reply timeout, from another member if the transfer has stalled. */
     void resend(PeerProgress peer) {
         if (peer.source != raft.self && !isSourceProgressing(peer)) {
+            CoverageMark.SNAPSHOT_SOURCE_TIMES_OUT.reach();
             switchSnapshotSource(peer);
             return;
         }
         if (peer.snapshotOffset == 0 || peer.snapshot.index() < raft.log.base().index()) {
             // The sending member has no snapshot, or the peer needs a newer snapshot by now.
+            CoverageMark.SNAPSHOT_OUTDATED_IN_TRANSFER.reachIf(peer.snapshotOffset > 0);
             peer.restartSnapshot();
             if (peer.source == raft.self && !peer.readingChunk) {
                 // Choose again: the peer may have been unresponsive when the source was last chosen.

@@ -11,6 +11,7 @@ import dev.huck.raft.core.engine.ClusterHealthSource;
 import dev.huck.raft.core.group.env.ReplicaEnvironment;
 import dev.huck.raft.core.group.env.SharedThreadPools;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RestoreSource;
 import dev.huck.raft.core.model.group.ShardTable;
@@ -87,6 +88,7 @@ final class ReplicaFolders {
             }
             if (expected == null && identity.isFounder() && node.engine().wouldStoreSettings(folder.disk())) {
                 // A crash has interrupted the founding. The cluster's settings are known only with the directory.
+                CoverageMark.GROUP_FOUNDING_INTERRUPTED.reach();
                 return null;
             }
             ReplicaEnvironment environment = new ReplicaEnvironment(

@@ -10,6 +10,7 @@ import dev.huck.raft.core.group.placement.NodeRegistration;
 import dev.huck.raft.core.group.placement.PlacementController;
 import dev.huck.raft.core.group.shard.ShardPlanner;
 import dev.huck.raft.core.group.shard.ShardSetup;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -300,6 +301,7 @@ final class ReplicaSupervisor {
             add(group.name(), wanted.number()).reconcile(current, self);
         } else if ((wanted.state() == ReplicaRecord.State.CLAIMED || wanted.state() == ReplicaRecord.State.VOTER)
                 && lossReport.isIdle()) {
+            CoverageMark.GROUP_FOLDER_LOST.reach();
             lossReport.start(directory.write(DirectoryCommands.lost(group, wanted)));
         }
     }

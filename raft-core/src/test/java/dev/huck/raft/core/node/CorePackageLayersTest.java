@@ -51,7 +51,7 @@ class CorePackageLayersTest {
     /** All packages that contain classes, from the bottom to the top. */
     private static final List<String> ORDER = List.of(
             """
-            model.cluster model.entry model.group model.message
+            model.coverage model.cluster model.entry model.group model.message
             platform.logging platform.env platform.storage platform.memory platform.jvm
             consensus consensus.invariant
             engine engine.reply

@@ -9,6 +9,7 @@ import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -161,6 +162,7 @@ public final class GroupLeaderAgent {
                         default -> builder.remove(change.member());
                     });
         }
+        CoverageMark.GROUP_SURPLUS_LEADER_TRANSFERS.reach();
         return cluster.transferLeadership(successor(group, status));
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.platform.storage;
 
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,7 @@ public final class NodeFile implements AutoCloseable {
         if (newest.equals(first) && newest.equals(second)) {
             return newest;
         }
+        CoverageMark.NODE_FILE_COPY_UNREADABLE.reachIf(first == null || second == null);
         byte[] bytes = newest.encode();
         if (!newest.equals(first)) {
             file.write(0, bytes, 0, NodeFileSlot.SIZE);

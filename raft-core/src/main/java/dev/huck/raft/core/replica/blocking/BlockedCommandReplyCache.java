@@ -2,6 +2,7 @@ package dev.huck.raft.core.replica.blocking;
 
 import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
 import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public final class BlockedCommandReplyCache {
             if (kept == null) {
                 missing.add(new ForwardedReply(sequence, 0, UNKNOWN_REPLY));
             } else if (!kept.waits()) {
+                CoverageMark.BLOCKED_REPLY_RESENT.reach();
                 missing.add(kept.answer);
             }
         }

@@ -8,6 +8,7 @@ import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
@@ -356,6 +357,7 @@ public final class ForwardingClient {
         ClientRequest request = command.request;
         ConnectionState sender = Objects.requireNonNull(senders.get(request.connection()));
         if (Arrays.equals(answer.reply(), LEADER_CHANGED_REPLY)) {
+            CoverageMark.FORWARDED_TO_DEPOSED_LEADER.reach();
             sender.settledWrites += refused.add(answer.sequence()) && request.isWrite() ? 1 : 0;
             startDraining();
             return;
@@ -370,6 +372,7 @@ public final class ForwardingClient {
         } else if (!request.isWrite() && sender.settledWrites < command.writesBefore) {
             // The leader may have run the read without an earlier write, which this node may yet acknowledge from the
             // log.
+            CoverageMark.FORWARDED_READ_AFTER_UNRESOLVED_WRITE.reach();
             listener.fail(List.of(request), WRITE_UNRESOLVED);
         } else {
             sender.settledWrites += request.isWrite() ? 1 : 0;
@@ -438,6 +441,7 @@ public final class ForwardingClient {
     public void closed(ForwardingMessage.LinkClosed closed) {
         if (closed.link() == link && link != 0) {
             if (closed.taken() == Long.MAX_VALUE) {
+                CoverageMark.FORWARDING_LINK_UNKNOWN.reach();
                 abandonLink(); // The leader does not know this link.
             } else {
                 firstUnaccepted = closed.taken();
@@ -466,6 +470,7 @@ public final class ForwardingClient {
         listener.fail(late, "CLUSTERDOWN the leader could not be reached in time; nothing was done");
         Long oldest = order.peekFirst();
         if (oldest != null && now - Objects.requireNonNull(sent.get(oldest)).deadline > 0) {
+            CoverageMark.FORWARDING_TIMES_OUT.reach();
             abandonLink();
         }
     }
@@ -500,8 +505,10 @@ public final class ForwardingClient {
             } else if (mayHaveExecuted(at, request)) {
                 unknown.add(request);
             } else if (isNewest) {
+                CoverageMark.FORWARDED_COMMAND_RESENT.reach();
                 again.add(request);
             } else {
+                CoverageMark.RETURNED_READ_FOLLOWS_ANSWERED_COMMAND.reachIf(!request.isWrite());
                 (isRefused(at) ? never : reads).add(request);
             }
             if (mayHaveExecuted(at, request)) {

@@ -9,6 +9,7 @@ import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
@@ -216,6 +217,7 @@ public final class ForwardingServer {
             return; // These commands are duplicates that were accepted earlier.
         }
         if (isClosed(link) || commands.sequence() > link.taken) {
+            CoverageMark.FORWARDED_BATCH_OUT_OF_ORDER.reachIf(commands.sequence() > link.taken);
             link.closed = true;
             sendClosed(link.peer, link.id, link.taken);
             return;

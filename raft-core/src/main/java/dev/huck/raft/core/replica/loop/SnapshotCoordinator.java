@@ -7,6 +7,7 @@ import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -179,6 +180,7 @@ final class SnapshotCoordinator {
         try {
             SnapshotStore.SnapshotChunk chunk = files.read(read.position(), read.offset(), chunkBytes);
             if (chunk == null && machine.isOnDisk()) {
+                CoverageMark.SNAPSHOT_WRITTEN_FOR_PEER.reach();
                 loop.execute(() -> {
                     pendingReads.add(read);
                     captureIfAwaited();
@@ -204,6 +206,7 @@ final class SnapshotCoordinator {
             }
         } catch (IOException e) {
             // The damaged snapshot has been set aside. The consensus core asks again later, when a new snapshot exists.
+            CoverageMark.SNAPSHOT_UNREADABLE.reach();
             LOG.warn("can't read a snapshot to send to a peer; taking a new one: {}", e.getMessage());
             loop.execute(this::capture);
             events.accept(emptyChunk(read));
@@ -235,6 +238,7 @@ final class SnapshotCoordinator {
         } catch (IOException e) {
             // No chunk was acknowledged, and the previous state is intact. The leader restarts the transfer; the disk
             // may have space by then.
+            CoverageMark.SNAPSHOT_NOT_STORED.reach();
             LOG.warn("can't receive a snapshot; retrying: {}", e.getMessage());
             fileThread.schedule(
                     RETRY_NANOS, () -> events.accept(new RaftEvent.SnapshotChunkStored(store.position(), 0, null, 0)));

@@ -12,6 +12,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
@@ -126,6 +127,10 @@ public final class MembershipRequestHandler {
             if (!request.forwarded() && isOfThisCluster) {
                 // All nodes may have moved at once, and learn the new addresses only from these messages. This node may
                 // be the only one whose new address the others were given, so it forwards the message to all of them.
+                CoverageMark.UNLISTED_NODE_ADDRESS_RELAYED.reachIf(
+                        existing == null && !view.configuration().members().isEmpty());
+                CoverageMark.ADDRESS_RELAYED_WITHOUT_LOG.reachIf(
+                        view.configuration().members().isEmpty());
                 Set<Long> others = new TreeSet<>(peers.knownStoreIds());
                 view.configuration().members().forEach(member -> others.add(member.storeId()));
                 for (long other : others) {
@@ -147,6 +152,7 @@ public final class MembershipRequestHandler {
         if (newcomer.votingStatus() == VotingStatus.VOTER && existing == null) {
             // The sender announces its address, which is not a request to rejoin: it was removed and does not know that
             // yet.
+            CoverageMark.REMOVED_MEMBER_ANNOUNCES.reach();
             reply(
                     newcomer,
                     false,
@@ -218,6 +224,7 @@ public final class MembershipRequestHandler {
                 reply(moved, false, SelfRegistration.addressConflict(displaced));
                 return;
             }
+            CoverageMark.ADDRESSES_EXCHANGED.reach();
             steps.add(new ConfigurationChange.Update(displaced.storeId(), address, displaced.versions()));
             displaced = listed.remove(address);
         }
@@ -266,6 +273,7 @@ public final class MembershipRequestHandler {
         change(ConfigurationChange.of(new ConfigurationChange.Remove(lost.storeId())), ended -> {
             HuckException problem = toException(ended, lost.nodeId());
             if (problem == null) {
+                CoverageMark.MEMBER_READMITTED.reach();
                 LOG.warn(
                         "member {} did not respond and was removed for good (store {}): the node at {} takes its"
                                 + " place, with an empty directory",
@@ -300,6 +308,9 @@ public final class MembershipRequestHandler {
         if (existing == null && hasEnoughVoters(configuration.with(newcomer), newcomer)) {
             return new ConfigurationChange.Add(newcomer.withVotingStatus(VotingStatus.LEARNER));
         }
+        CoverageMark.AWAITED_NODE_MOVES.reachIf(existing != null
+                && existing.votingStatus() == VotingStatus.AWAITED
+                && !existing.address().equals(newcomer.address()));
         boolean isJoining = existing == null
                 || existing.votingStatus() == VotingStatus.JOINING
                 || existing.votingStatus() == VotingStatus.AWAITED;

@@ -6,6 +6,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
@@ -206,6 +207,7 @@ public final class SelfRegistration {
 
     /** Answers a leader that asks whether this node's join request is still valid. */
     public void confirm(ConfirmJoin question, String leader) {
+        CoverageMark.JOIN_OF_LOST_DIRECTORY_NOT_CONFIRMED.reachIf(question.storeId() != self.storeId());
         JoinRequest joinRequest = request;
         if (joinRequest == null || question.storeId() != self.storeId()) {
             return;
@@ -243,12 +245,14 @@ public final class SelfRegistration {
         // A leader sends messages only to members, so a known leader implies acceptance.
         isAccepted |= reply.accepted() || host.status().leader() != 0;
         if (reply.accepted() || (joining != null && isAccepted)) {
+            CoverageMark.LATE_REFUSAL_IGNORED.reachIf(reply.message().startsWith(REFUSAL_PREFIX));
             return; // A refusal that arrives after acceptance is stale: it answers an earlier start of this node.
         }
         if (joining != null) {
             // Only an error about the request itself is final. After other errors, such as a lost leader (UNKNOWN), the
             // request is repeated.
             if (reply.message().startsWith(REFUSAL_PREFIX) && (refusedAfter == 0 || refusedAfter == requestCount)) {
+                CoverageMark.REFUSAL_ASKED_AGAIN.reach();
                 refusedAfter = requestCount; // The refusal may answer an earlier start of this node, so ask once more.
             } else if (reply.message().startsWith(REFUSAL_PREFIX)) {
                 joining = null;
@@ -362,6 +366,7 @@ public final class SelfRegistration {
         List<Member> members = seen.configuration().members();
         boolean callsLateStarters = wasBootstrapped && seen.configuration().member(self.storeId()) != null;
         if (joinAddresses != null && (callsMembers || callsLateStarters)) {
+            CoverageMark.LEADER_SEEKS_SILENT_MEMBERS.reachIf(callsMembers);
             joinAddresses.withNextAddress(target -> {
                 if (callsMembers
                         || members.stream().noneMatch(member -> member.address().equals(target))) {
@@ -386,6 +391,7 @@ public final class SelfRegistration {
         for (Member member : seen.configuration().members()) {
             String moved = seen.silent().contains(member.storeId()) ? environment.addressOf(member.nodeId()) : null;
             if (moved != null && !moved.equals(member.address())) {
+                CoverageMark.GROUP_MOVED_REPLICA_LOCATED.reach();
                 peers.recordAddress(member.at(moved, member.versions()));
             }
         }
@@ -447,6 +453,11 @@ public final class SelfRegistration {
             if (seen.leader() != 0) {
                 peers.send(seen.leader(), announcement);
             } else {
+                CoverageMark.UNLISTED_NODE_SEEKS_LEADER.reachIf(
+                        !seen.removed() && seen.configuration().member(self.storeId()) == null);
+                CoverageMark.REMOVED_NODE_SEEKS_LEADER.reachIf(seen.removed());
+                CoverageMark.MOVED_LEARNER_SEEKS_LEADER.reachIf(
+                        isMemberEntryOutdated() && !seen.configuration().isVoter(self.storeId()));
                 announceToNext(seen.configuration(), announcement);
             }
         }

@@ -2,6 +2,7 @@ package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import java.util.HashMap;
@@ -88,6 +89,8 @@ public final class DuplicateNodeDetector {
         Iterator<AddressClaim> all = claims.values().iterator();
         while (all.hasNext()) {
             AddressClaim claim = all.next();
+            CoverageMark.DUPLICATE_CHECK_IGNORES_OTHER_REPLY.reachIf(
+                    claim.call != answer.call() && claim.store == answer.storeId());
             if (claim.call == answer.call() && claim.store == answer.storeId() && claim.oldAddress.equals(sender)) {
                 all.remove();
                 return claim;

@@ -2,6 +2,7 @@ package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
@@ -138,6 +139,7 @@ public final class IncarnationTracker {
         DataDirectoryIncarnation claimed = envelope.incarnation();
         DataDirectoryIncarnation newest = newest(store);
         if (newest != null && claimed.number() <= newest.number() && !claimed.equals(newest)) {
+            CoverageMark.OLD_COPY_REFUSED_AFTER_RESTART.reachIf(!duplicates.isAt(store, envelope.senderAddress()));
             refuse(envelope.senderAddress(), store, claimed, newest);
             return false;
         }
@@ -220,6 +222,7 @@ public final class IncarnationTracker {
         boolean isAboutThisRun =
                 notice.storeId() == self && own.equals(new DataDirectoryIncarnation(notice.number(), notice.run()));
         if (isAboutThisRun && !isNotifiedOutdated) {
+            CoverageMark.OLD_COPY_STOPS.reach();
             isNotifiedOutdated = true;
             failed.accept(new HuckException.StorageFailed(
                     "ERR this directory is an old copy: the node at " + sender + " knows its incarnation "

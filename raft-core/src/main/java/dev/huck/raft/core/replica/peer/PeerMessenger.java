@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
@@ -169,6 +170,8 @@ public final class PeerMessenger implements StateDigestChannel {
             send(known, store, message);
         }
         if (heard != null && !heard.equals(known)) {
+            CoverageMark.REPLIES_FOLLOW_MOVED_MEMBER.reachIf(
+                    known != null && message instanceof ForwardingMessage.ReplyBatch);
             send(heard, store, message);
         }
     }
@@ -249,6 +252,7 @@ public final class PeerMessenger implements StateDigestChannel {
         Long from = sender(envelope.message());
         if (from != null) {
             if (envelope.receiver() != self) {
+                CoverageMark.MESSAGE_FOR_OTHER_STORE.reach();
                 refuse(
                         envelope.senderAddress(),
                         "a message to store " + Long.toHexString(envelope.receiver()) + ", but this directory is store "

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
@@ -71,6 +72,7 @@ final class DamagedLogTruncator {
                 cut.copy(Math.min(last.index(), older.salvagedTail().before().index()));
             }
             if (older != null) {
+                CoverageMark.LOG_DAMAGED_DURING_REPAIR.reach();
                 cut.copy(older);
             }
             if (salvaged.lostCount() > 0 && !mayLoseEntries) {
@@ -79,6 +81,7 @@ final class DamagedLogTruncator {
             writer.publish();
         }
         if (covered) {
+            CoverageMark.LOG_DAMAGED_BELOW_SNAPSHOT.reach();
             store.reset(snapshot);
         } else {
             store.truncateSuffix(before.index() + 1);

@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
@@ -123,6 +124,7 @@ public final class NodeStartup {
                 remnant != null && remnant.salvagedTail().before().index() == 0;
         boolean logIsMissing = log.store().last().index() == 0 && !wasTruncatedToEmpty;
         if (record.founded() && logIsMissing && record.loss() != DataLossCause.CORRUPTION) {
+            CoverageMark.LOG_MISSING.reach();
             LOG.error("the log of this node is missing although its node file exists. The node gets all entries again"
                     + " from a leader and until then neither votes nor counts towards a commit. If no other node"
                     + " has them, stop this one and restore the log");
@@ -160,6 +162,7 @@ public final class NodeStartup {
         }
         try {
             if (record.trusted() == NodeRecord.NOTHING) {
+                CoverageMark.LOG_REWRITTEN.reach();
                 LOG.warn("a sync of this node's log failed during its last start: rewriting the log");
                 log.rewrite(newest);
             } else {
@@ -177,6 +180,7 @@ public final class NodeStartup {
     private static void dropUntrusted(NodeRecord record, LogStore store) throws IOException {
         long keep = Math.max(record.trusted(), store.base().index());
         if (store.last().index() > keep) {
+            CoverageMark.UNTRUSTED_ENTRIES_DROPPED.reach();
             LOG.warn(
                     "a write to this node's log failed earlier: dropping entries {} to {}, which may not be on disk",
                     keep + 1,
@@ -228,6 +232,7 @@ public final class NodeStartup {
         } else {
             // A killed process may have left the log unsynced, and once the node is marked as founded an empty log
             // counts as data loss.
+            CoverageMark.FIRST_ENTRIES_SYNCED_AT_START.reach();
             store.sync();
         }
         NodeRecord founded = record.withFounded(true);
@@ -284,6 +289,7 @@ public final class NodeStartup {
         switch (RaftStateLoader.decide(store.base(), store.last(), termAtSnapshot[0], snapshot)) {
             case USE -> {}
             case RESET_LOG -> {
+                CoverageMark.LOG_RESET_TO_SNAPSHOT.reach();
                 store.reset(snapshot);
                 log.sync();
             }

@@ -8,6 +8,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -121,6 +122,7 @@ public final class StartupLogRecovery implements AutoCloseable {
             salvagedTail = SalvagedTailFile.open(environment.disk());
         } catch (CorruptSalvagedTailException e) {
             // Without the salvaged tail, the node can't know which entries of the damaged log it had acknowledged.
+            CoverageMark.SALVAGED_TAIL_DAMAGED.reach();
             file.write(record().withLoss(DataLossCause.CORRUPTION));
             LOG.error(
                     "{}. It is kept as {}. This node gets everything again from a leader, and until then neither votes"
@@ -167,6 +169,7 @@ public final class StartupLogRecovery implements AutoCloseable {
                 || record.loss() == DataLossCause.CORRUPTION) {
             return false;
         }
+        CoverageMark.LOG_TRUNCATED_AT_DAMAGE.reach();
         isTruncated = true;
         moveToSalvagedTail(damage, newest == null ? LogPosition.START : newest.position(), newest);
         long lost = salvagedTail == null ? 0 : salvagedTail.salvagedTail().lostCount();
@@ -270,6 +273,7 @@ public final class StartupLogRecovery implements AutoCloseable {
         if (record.founded()) {
             file.write(record.withLoss(DataLossCause.CORRUPTION));
         }
+        CoverageMark.LOG_SET_ASIDE.reach();
         closeStore();
         // If the log is set aside twice in a row, keep the first log, which is the complete one.
         String name = environment.setLogAside(record.loss() == DataLossCause.CORRUPTION);

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
@@ -114,6 +115,7 @@ final class EntryExecutor {
                 !state.allSupportBlocking() && !state.blockedCommands().isEmpty();
         listener.onConfiguration(configuration.index(), cancels);
         if (cancels) {
+            CoverageMark.BLOCKED_COMMANDS_CANCELLED_BY_OLD_MEMBER.reach();
             state.blockedCommands().clear();
         }
     }

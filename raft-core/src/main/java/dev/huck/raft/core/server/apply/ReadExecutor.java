@@ -10,6 +10,7 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.machine.RecordingApplier;
@@ -180,6 +181,7 @@ final class ReadExecutor {
                 && !replicator.isLeaseValid(read.leaseTerm())) {
             // The node may have been paused since the lease was checked, and a new leader may have committed later
             // writes.
+            CoverageMark.LEASE_EXPIRES_DURING_READ.reach();
             sink.rewind(mark);
             read.awaitConfirmation();
             replicator.submit(List.of(read));
@@ -313,6 +315,7 @@ final class ReadExecutor {
                     && !later.overtakesReads()
                     && later.state() == OperationState.DONE;
             if (later instanceof QueuedWrite write && (replaced || write.isOutcomeUnknown() || executed)) {
+                CoverageMark.RETURNED_READ_OVERTAKEN.reachIf(executed);
                 return true;
             }
         }

@@ -10,6 +10,7 @@ import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.PartTag;
 import dev.huck.raft.core.model.entry.SessionTag;
@@ -175,6 +176,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             forwarded.untrack(operation);
             operation.markReturned(now);
             if (operation.isReleased()) {
+                CoverageMark.BLOCKED_COMMAND_RESENT.reach();
                 blockedClients.onCompletedAtLeader(operation);
                 operation.blocking().resubmit();
                 Command command = operation.command();

@@ -5,6 +5,7 @@ import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -360,6 +361,7 @@ public final class ReplyScheduler {
     /** Answers the operation at the head of a connection's queue; returns false if the operation has to wait. */
     boolean answer(ReplyQueue replies, QueuedClientCommand head) {
         if (head.state() == OperationState.FAILED && head.isAbandonedByClient()) {
+            CoverageMark.NODE_CLOSES_LEAVING_CLIENT.reach();
             dispatcher.failUndispatched(replies); // The command was failed because its client is leaving.
             flush(replies);
             replies.hangUp();

@@ -4,6 +4,7 @@ import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReply;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.model.message.DigestMessage.DigestRequest;
@@ -278,6 +279,7 @@ public final class DivergenceDetector {
     public void onResponse(DigestReply answer) {
         DivergenceSearch current = inquiry;
         if (current == null || answer.call() != current.call) {
+            CoverageMark.DIVERGENCE_IGNORES_EARLIER_REPLY.reachIf(current != null);
             return;
         }
         if (current.partner == 0) {
@@ -344,6 +346,7 @@ public final class DivergenceDetector {
             return;
         }
         if (!answer.isKnown() && at > answer.newest()) {
+            CoverageMark.DIVERGENCE_PARTNER_REBUILT.reach();
             inquiry = null; // The partner was rebuilt meanwhile and has not caught up, so the search might never end.
             return;
         }
@@ -351,6 +354,7 @@ public final class DivergenceDetector {
             if (answer.digest() == digest.at(at)) {
                 current.low = at;
             } else {
+                CoverageMark.DIVERGENCE_BISECTED.reach();
                 current.high = at;
                 current.partnerDigest = answer.digest();
             }
@@ -446,6 +450,8 @@ public final class DivergenceDetector {
                 return minority.size() == 1 ? minority.first() : 0;
             }
         }
+        CoverageMark.DIVERGENCE_WITHOUT_MAJORITY.reach();
+        CoverageMark.DIVERGENCE_OF_SOLE_VOTER.reachIf(voters == 1);
         return 0;
     }
 }

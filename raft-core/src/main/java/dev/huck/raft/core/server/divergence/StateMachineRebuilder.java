@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.divergence;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -115,6 +116,7 @@ public final class StateMachineRebuilder {
         faultIndex = index;
         rebuildBeforeIndex = index;
         if (isUnrecoverable) {
+            CoverageMark.DIVERGED_MACHINE_UNRECOVERABLE.reach();
             LOG.error(
                     "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
                             + " to vote and to store the log, but serves nothing. If the nodes run different"
@@ -123,6 +125,7 @@ public final class StateMachineRebuilder {
                             + " non-deterministic code in the state machine",
                     index);
         } else {
+            CoverageMark.DIVERGED_MACHINE_REBUILT.reach();
             scheduleRebuild();
         }
     }

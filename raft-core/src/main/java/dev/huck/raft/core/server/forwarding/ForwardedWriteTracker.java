@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.forwarding;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
@@ -177,6 +178,7 @@ public final class ForwardedWriteTracker {
         for (UnansweredBatch each : settled) {
             boolean isTermComplete = isTermComplete(each.term);
             for (QueuedClientCommand operation : each.operations) {
+                CoverageMark.FORWARDED_WRITE_FOUND_IN_LOG.reachIf(operation.isWrite() && operation.isDecided());
                 String error = operation.isDecided() ? null : error(operation, isTermComplete);
                 if (error != null) {
                     outcome.fail(operation, error);
@@ -200,8 +202,10 @@ public final class ForwardedWriteTracker {
         // Any blocked command that completed in the log has been answered already.
         if (operation.isWrite()
                 && (!isTermComplete || !operation.wasForwardedAfter(gaps) || operation.isBlockedAtLeader())) {
+            CoverageMark.FORWARDED_WRITE_UNKNOWN.reach();
             return UNKNOWN;
         }
+        CoverageMark.FORWARDED_WRITE_ABSENT_FROM_LOG.reachIf(operation.isWrite());
         return isTermComplete && operation.mayReturn() && !isOvertaken(operation) ? null : NOT_EXECUTED;
     }
 

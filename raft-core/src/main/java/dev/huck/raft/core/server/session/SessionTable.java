@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.session;
 
 import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.SessionTag;
 import java.io.DataInput;
 import java.io.IOException;
@@ -133,6 +134,7 @@ public final class SessionTable {
             return new RejectCommand("ACKNOWLEDGED number " + tag.sequence() + " of session " + tag.session()
                     + " was executed before, and its reply was acknowledged; it was not executed again");
         }
+        CoverageMark.SESSION_REPEATS_REPLY.reach();
         byte[] reply = session.reply(tag.sequence());
         return reply.length == 0
                 ? new RejectCommand("NOREPLY number " + tag.sequence() + " of session " + tag.session()
