@@ -1,9 +1,11 @@
 package dev.huck.raft.testkit.cli;
 
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.testkit.planted.PlantedBugRunner;
 import dev.huck.raft.testkit.sim.FailingRunShrinker;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.SimulationEntryPoint;
+import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.BufferedOutputStream;
@@ -14,9 +16,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +42,7 @@ import picocli.CommandLine.TypeConversionException;
         usageHelpAutoWidth = true,
         description = {
             "Runs simulated clusters of real nodes with many kinds of faults, one cluster per seed.",
-            "Exit code 0: no violation; 1: some runs violated a guarantee; 2: invalid arguments."
+            "Exit code 0: no violation; 1: some runs violated a guarantee, or --reach failed; 2: invalid arguments."
         })
 public final class HuckSim implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "N", description = "how many seeds to run (default: 200)")
@@ -90,10 +94,22 @@ public final class HuckSim implements Callable<Integer> {
             description = "inject only these individual faults, such as crash.1,pause.3; --shrink prints" + " them")
     private @Nullable String only;
 
+    @Option(
+            names = "--reach",
+            paramLabel = "MARKS",
+            description =
+                    "fail unless one run reaches these marks, separated by commas, and stop at the first that does."
+                            + " all: fail unless each mark is reached by some run; the marks group-* count only with --groups,"
+                            + " and the others only without")
+    private @Nullable String reach;
+
     @Option(names = "--trace", description = "with --seed: print a readable transcript")
     private boolean trace;
 
-    @Option(names = "--shrink", description = "with --seed: find the smallest part of the run that still fails")
+    @Option(
+            names = "--shrink",
+            description =
+                    "with --seed: find the smallest part of the run that still fails, or with --reach, that still reaches the marks")
     private boolean shrink;
 
     @Option(
@@ -103,7 +119,9 @@ public final class HuckSim implements Callable<Integer> {
                     + " not contain, so the same command continues where it stopped")
     private @Nullable Path ledger;
 
-    @Option(names = "--stats", description = "print statistics of the runs: median, minimum and maximum")
+    @Option(
+            names = "--stats",
+            description = "print statistics of the runs: median, minimum and maximum, and how many reach each mark")
     private boolean stats;
 
     @Option(
@@ -159,11 +177,15 @@ public final class HuckSim implements Callable<Integer> {
 
     static CommandLine commandLine(PrintStream out) {
         CommandLine line = new CommandLine(new HuckSim(out));
-        StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
+        StringBuilder footer = new StringBuilder("%nKinds of faults:%n");
         for (SimFaultKind kind : SimFaultKind.values()) {
-            kinds.append(String.format(Locale.ROOT, "  %-20s%s%%n", kind.label(), kind.description()));
+            footer.append(String.format(Locale.ROOT, "  %-20s%s%%n", kind.label(), kind.description()));
         }
-        line.getCommandSpec().usageMessage().footer(kinds.toString());
+        footer.append("%nMarks, the rare branches of the engine:%n");
+        for (CoverageMark mark : CoverageMark.values()) {
+            footer.append("  " + MarkReport.label(mark) + "%n      " + mark.description() + "%n");
+        }
+        line.getCommandSpec().usageMessage().footer(footer.toString());
         return line;
     }
 
@@ -179,6 +201,9 @@ public final class HuckSim implements Callable<Integer> {
         }
         if (time != null && (seed != null || planted != null)) {
             throw usageError("--for can't be combined with --seed or --planted");
+        }
+        if (reach != null && planted != null) {
+            throw usageError("--reach can't be combined with --planted");
         }
         if (seed != null) {
             return runOneSeed(one);
@@ -200,6 +225,14 @@ public final class HuckSim implements Callable<Integer> {
                     .withMillis(millis)
                     .withGroups(groups);
             return only == null ? spec : spec.withOnly(SimulationRunSpec.occurrences(only));
+        } catch (IllegalArgumentException e) {
+            throw usageError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private MarkReport marks() {
+        try {
+            return new MarkReport(reach, groups);
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }
@@ -252,8 +285,13 @@ public final class HuckSim implements Callable<Integer> {
 
     private Integer runSeeds(long first, int most, int block, LedgerRecorder notes) throws IOException {
         long begin = System.nanoTime();
-        BooleanSupplier isOver = () -> time != null && System.nanoTime() - begin >= time.toNanos();
-        ParallelSeedRunner runner = new ParallelSeedRunner(this::spec, threads, isOver, HuckSim::progress);
+        MarkReport marks = marks();
+        AtomicBoolean isReached = new AtomicBoolean();
+        BooleanSupplier isOver = () -> isReached.get() || (time != null && System.nanoTime() - begin >= time.toNanos());
+        ParallelSeedRunner runner = new ParallelSeedRunner(this::spec, threads, isOver, (outcome, ran, violations) -> {
+            isReached.compareAndSet(false, marks.isReachedBy(outcome.marks()));
+            progress(ran, violations);
+        });
         SimulationSeedResults outcomes = new SimulationSeedResults(first, most);
         String noted = "";
         int done = 0;
@@ -268,7 +306,7 @@ public final class HuckSim implements Callable<Integer> {
         if (!noted.isEmpty()) {
             out.println(noted);
         }
-        return finish(all, first, begin);
+        return finish(all, marks, begin);
     }
 
     private void report(SimulationSeedResults outcomes, long begin) {
@@ -282,20 +320,22 @@ public final class HuckSim implements Callable<Integer> {
         outcomes.counts().forEach((name, count) -> out.println(String.format(Locale.ROOT, "%-36s %9d", name, count)));
         if (stats && outcomes.count() > 0) {
             outcomes.describe(out, (System.nanoTime() - begin) / 1e9, threads);
+            MarkReport.describe(out, outcomes);
         }
     }
 
-    private int finish(SimulationSeedResults outcomes, long first, long begin) {
+    private int finish(SimulationSeedResults outcomes, MarkReport marks, long begin) {
+        boolean isReached = marks.print(out, outcomes);
         out.println(String.format(
                 Locale.ROOT,
                 "seeds=%d from=%d violations=%d events=%d seconds=%.1f hash=%016x",
                 outcomes.count(),
-                first,
+                outcomes.from(),
                 outcomes.violations(),
                 outcomes.events(),
                 (System.nanoTime() - begin) / 1e9,
                 outcomes.hash()));
-        return outcomes.violations() == 0 ? 0 : 1;
+        return outcomes.violations() == 0 && isReached ? 0 : 1;
     }
 
     private Integer runSeeds(String bug) throws IOException {
@@ -318,6 +358,10 @@ public final class HuckSim implements Callable<Integer> {
     }
 
     private Integer runOneSeed(SimulationRunSpec spec) throws IOException {
+        MarkReport marks = marks();
+        if (shrink && reach != null) {
+            return shrinkToMarks(spec, marks);
+        }
         PlantedBugRunner.PatchedSimulator code = planted == null
                 ? (which, lines) -> new SimulationEntryPoint().apply(which.toString(), lines)
                 : plantedRun().plant(planted);
@@ -333,7 +377,7 @@ public final class HuckSim implements Callable<Integer> {
         SimulationSeedResults outcomes = new SimulationSeedResults(spec.seed(), 1);
         outcomes.put(spec.seed(), new Simulation(spec, trace ? out::println : null).run());
         report(outcomes, begin);
-        return finish(outcomes, spec.seed(), begin);
+        return finish(outcomes, marks, begin);
     }
 
     private Integer shrink(SimulationRunSpec spec, Function<SimulationRunSpec, List<String>> code) {
@@ -350,6 +394,26 @@ public final class HuckSim implements Callable<Integer> {
         out.println("  replay it: bin/huck-sim " + (planted == null ? "" : "--planted=" + planted + " ") + smallest
                 + " --trace");
         return 1;
+    }
+
+    /** The shrinker keeps what "fails", which here is a run that reaches the marks and violates nothing. */
+    private Integer shrinkToMarks(SimulationRunSpec spec, MarkReport marks) {
+        Function<SimulationRunSpec, List<String>> code = which -> {
+            Simulation simulation = new Simulation(which, null);
+            SimulationResult outcome = simulation.run();
+            List<String> answer = new ArrayList<>(simulation.injectedFaults());
+            answer.add(0, outcome.violation() == null && marks.isReachedBy(outcome.marks()) ? "reached" : "");
+            return answer;
+        };
+        FailingRunShrinker shrinker;
+        try {
+            shrinker = new FailingRunShrinker(spec, code, smaller -> System.err.println("  reaches: " + smaller));
+        } catch (IllegalArgumentException e) {
+            out.println("the run " + spec + " does not reach " + reach + ", or violates a guarantee");
+            return 1;
+        }
+        out.println(shrinker.shrink() + " --reach " + reach);
+        return 0;
     }
 
     /** Parses times such as {@code 1h30m}. */

@@ -6,6 +6,7 @@ import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -19,9 +20,9 @@ final class ParallelSeedRunner {
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger violations = new AtomicInteger();
 
-    /** Is notified after each seed of how many seeds have run and how many have failed. */
+    /** Is notified after each seed of its outcome, and of how many seeds have run and how many have failed. */
     interface ProgressListener {
-        void at(int done, int violations);
+        void at(SimulationResult outcome, int done, int violations);
     }
 
     /**
@@ -56,7 +57,7 @@ final class ParallelSeedRunner {
                             if (outcome.violation() != null) {
                                 violations.incrementAndGet();
                             }
-                            progress.at(done.incrementAndGet(), violations.get());
+                            progress.at(outcome, done.incrementAndGet(), violations.get());
                         }
                     },
                     "seeds-" + i);
@@ -74,7 +75,7 @@ final class ParallelSeedRunner {
         try {
             return new Simulation(spec, null).run();
         } catch (Throwable e) {
-            return new SimulationResult("the simulator failed: " + e, 0, 0, 0, 0, 0, 0, Map.of());
+            return new SimulationResult("the simulator failed: " + e, 0, 0, 0, 0, 0, 0, Map.of(), Set.of());
         }
     }
 

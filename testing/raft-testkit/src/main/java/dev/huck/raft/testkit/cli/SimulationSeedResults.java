@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.cli;
 
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import java.io.PrintStream;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.ToLongFunction;
@@ -51,6 +53,12 @@ final class SimulationSeedResults {
                 .filter(seed -> get(seed).violation() != null)
                 .mapToObj(Long::toString)
                 .toList();
+    }
+
+    /** Returns the seeds whose runs reached all of some marks. */
+    LongStream reaching(Set<CoverageMark> marks) {
+        return LongStream.range(from, from + count())
+                .filter(seed -> get(seed).marks().containsAll(marks));
     }
 
     SimulationResult get(long seed) {

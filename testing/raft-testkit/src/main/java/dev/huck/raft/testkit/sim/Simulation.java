@@ -4,6 +4,8 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.coverage.CoverageRecorder;
 import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
@@ -162,8 +164,9 @@ public final class Simulation {
 
     /** Executes the run to its end or to the first violation. */
     public SimulationResult run() {
+        Set<CoverageMark> marks;
         try {
-            runPhases();
+            marks = CoverageRecorder.record(this::runPhases);
         } finally {
             application.closeStores();
         }
@@ -175,7 +178,8 @@ public final class Simulation {
                 invariants.leaders(),
                 application.answeredCount(),
                 cluster.losses(),
-                cluster.groups().counts());
+                cluster.groups().counts(),
+                marks);
     }
 
     private void runPhases() {

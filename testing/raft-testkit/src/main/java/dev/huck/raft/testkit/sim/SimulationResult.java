@@ -1,6 +1,8 @@
 package dev.huck.raft.testkit.sim;
 
+import dev.huck.raft.core.model.coverage.CoverageMark;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param operations number of clients' operations that were answered and took effect
  * @param losses number of power failures that lost written data
  * @param counts how often each kind of event has happened to groups
+ * @param marks the rare branches that the engine has taken
  */
 public record SimulationResult(
         @Nullable String violation,
@@ -23,4 +26,5 @@ public record SimulationResult(
         int leaders,
         int operations,
         int losses,
-        Map<String, Long> counts) {}
+        Map<String, Long> counts,
+        Set<CoverageMark> marks) {}

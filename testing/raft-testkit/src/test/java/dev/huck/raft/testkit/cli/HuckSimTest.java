@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("ci")
 class HuckSimTest {
     @TempDir
     private Path folder;
@@ -51,7 +53,6 @@ class HuckSimTest {
     }
 
     @Test
-    @Tag("ci")
     void hashDoesNotDependOnNumberOfThreads() {
         String alone = run("--seeds", "4", "--threads", "1").hash();
         assertEquals(alone, run("--seeds", "4", "--threads", "3").hash());
@@ -86,6 +87,45 @@ class HuckSimTest {
         long count = Long.parseLong(run.last().replaceAll("seeds=(\\d+) .*", "$1"));
         assertTrue(count < 100_000, run.last());
         assertEquals(run("--seeds", Long.toString(count)).hash(), run.hash());
+    }
+
+    @Test
+    void searchStopsAtTheFirstSeedThatReachesAMark() {
+        CliResult search = run("--seeds", "100000", "--threads", "1", "--reach", "log-truncated-at-damage");
+        String first = search.last().replaceAll("seeds=(\\d+) .*", "$1");
+        assertEquals(0, search.code);
+        assertTrue(search.lines.contains("seed " + first + " reaches log-truncated-at-damage"), search::toString);
+        assertEquals(0, run("--seed", first, "--reach", "log-truncated-at-damage").code);
+    }
+
+    @Test
+    void runThatMissesARequiredMarkFails() {
+        CliResult run = run("--seed", "1", "--faults", "none", "--reach", "learner-promoted,log-set-aside");
+        assertEquals(1, run.code);
+        assertTrue(run.last().contains(" violations=0 "), run.last());
+    }
+
+    @Test
+    void missedMarksAreListedButFailOnlyIfAllAreRequired() {
+        CliResult listed = run("--seeds", "2", "--faults", "none");
+        String missed = listed.lines.get(listed.lines.size() - 2);
+        assertEquals(0, listed.code);
+        assertTrue(missed.matches("marks never reached \\(\\d+ of \\d+\\): .* log-set-aside .*"), missed);
+        assertFalse(missed.contains("learner-promoted") || missed.contains("group-"), missed);
+        assertEquals(1, run("--seeds", "2", "--faults", "none", "--reach", "all").code);
+    }
+
+    @Test
+    void shrunkRunStillReachesItsMark() {
+        String shrunk = run("--seed", "1", "--faults", "crash,loss", "--reach", "learner-promoted", "--shrink")
+                .last();
+        assertEquals("--seed 1 --faults none --millis 1 --reach learner-promoted", shrunk);
+        assertEquals(0, run(shrunk.split(" ")).code);
+    }
+
+    @Test
+    void unknownMarkIsUsageError() {
+        assertEquals(2, run("--seed", "1", "--reach", "nowhere").code);
     }
 
     @Test

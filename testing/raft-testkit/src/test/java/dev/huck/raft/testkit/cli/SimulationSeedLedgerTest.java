@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,8 @@ class SimulationSeedLedgerTest {
     private static SimulationSeedResults outcomes(long from, int count) {
         SimulationSeedResults outcomes = new SimulationSeedResults(from, count);
         for (long seed = from; seed < from + count; seed++) {
-            outcomes.put(seed, new SimulationResult(seed == 3 ? "broken" : null, 10, seed, 0, 0, 0, 0, Map.of()));
+            outcomes.put(
+                    seed, new SimulationResult(seed == 3 ? "broken" : null, 10, seed, 0, 0, 0, 0, Map.of(), Set.of()));
         }
         return outcomes;
     }
