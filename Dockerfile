@@ -2,7 +2,7 @@
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /huck
 COPY . .
-RUN mvn -B -ntp -pl modules/coordination,modules/huck-log -am -Pquick -Dmaven.test.skip=true package
+RUN mvn -B -ntp -pl modules/coordination,modules/huck-log -am -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:17-jre
 RUN useradd --system --uid 7481 huck && install -d -o huck /data /backups && ln -s /opt/huck-log/bin/huck-log /usr/local/bin/

@@ -19,7 +19,6 @@
   <description>Make any Java data structure a fault-tolerant cluster, with Raft and the Redis protocol.</description>
   <modules>
     <module>modules/huck-bom</module>
-    <module>testing/caching-javac</module>
     <module>raft-api</module>
     <module>raft-core</module>
     <module>modules/log-segment</module>
@@ -74,12 +73,13 @@
     <huck.test.seconds>1800</huck.test.seconds>
     <maven.test.skip>false</maven.test.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- Only deploy/packages/build and its tests ask for the archives. -->
+    <assembly.skipAssembly>true</assembly.skipAssembly>
     <!-- The tags that mvn verify leaves to .ci/run and .ci/long. -->
     <huck.test.excluded>ci,long</huck.test.excluded>
     <!-- A module with a launcher sets this phase to package, which fills its target/app/lib. -->
     <huck.app.phase>none</huck.app.phase>
     <huck.app.groups />
-    <huck.recompile.phase>none</huck.recompile.phase>
     <!-- How many unit tests, and how many integration tests, of a module run at once. -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>
@@ -136,6 +136,11 @@
          NullAway would report false errors; on JDK 22 and later, -Dnullaway.jspecify=true works. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.74.0</palantir-java-format.version>
+
+    <!-- Tools that measure the tests. -->
+    <jacoco.version>0.8.16</jacoco.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
 
     <!-- Plugin versions. The plugins that also run on the BOM are in modules/huck-bom/pom.xml. -->
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
@@ -425,68 +430,7 @@
           <configuration>
             <proc>none</proc>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <!-- Error Prone's warnings are warnings of javac, so -Werror makes every one of them an error. -->
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:${huck.lint}</arg>
-                  <arg>-Xdoclint:all,-missing</arg>
-                  <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>
-                    -Xplugin:ErrorProne
-                    -Xep:NullAway:ERROR
-                    -XepOpt:NullAway:AnnotatedPackages=dev.huck
-                    -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}
-                    ${huck.errorprone}
-                    ${huck.errorprone.main}
-                  </arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:${huck.lint}</arg>
-                  <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>
-                    -Xplugin:ErrorProne
-                    -Xep:NullAway:OFF
-                    -Xep:AddressSelection:OFF
-                    -Xep:CatchAndPrintStackTrace:OFF
-                    -Xep:ClassCanBeStatic:OFF
-                    -Xep:FutureReturnValueIgnored:OFF
-                    -Xep:ThreadPriorityCheck:OFF
-                    -Xep:UnusedMethod:OFF
-                    -Xep:UnusedVariable:OFF
-                    ${huck.errorprone}
-                    ${huck.errorprone.test}
-                  </arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
 
         <plugin>
@@ -576,72 +520,14 @@
             <tarLongFileMode>posix</tarLongFileMode>
           </configuration>
         </plugin>
-
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-enforcer-plugin</artifactId>
-          <version>${maven-enforcer-plugin.version}</version>
-          <executions>
-            <execution>
-              <id>enforce</id>
-              <goals>
-                <goal>enforce</goal>
-              </goals>
-              <configuration>
-                <rules>
-                  <requireMavenVersion>
-                    <version>[3.8.7,)</version>
-                  </requireMavenVersion>
-                  <requireJavaVersion>
-                    <version>[17,)</version>
-                  </requireJavaVersion>
-                  <dependencyConvergence />
-                  <banDuplicatePomDependencyVersions />
-                  <bannedDependencies>
-                    <excludes>
-                      <exclude>org.lmdbjava:native</exclude>
-                    </excludes>
-                    <message>org.lmdbjava:native can't be on a module path; log-lmdb carries its contents.</message>
-                  </bannedDependencies>
-                </rules>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- See the profile recompile. -->
-          <execution>
-            <id>recompile</id>
-            <phase>${huck.recompile.phase}</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}</directory>
-                  <includes>
-                    <include>classes/**</include>
-                    <include>test-classes/**</include>
-                    <include>generated-sources/**</include>
-                    <include>unchecked/**</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
           <!-- target/app/lib is emptied, never overwritten in place: a node that still runs from it keeps its open files, and
                no jar of another version stays behind. -->
           <execution>
@@ -764,36 +650,121 @@
         <module>testing/skipped-tests</module>
       </modules>
     </profile>
-    <!-- testing/caching-javac compiles every module but itself. The launchers' builds have no linters, and do without it. -->
+    <!-- JaCoCo and PIT are downloaded only with this profile, for bin/huck-coverage. -->
     <profile>
-      <id>caching-javac</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-        <file>
-          <missing>${basedir}/src/main/java/dev/huck/javac</missing>
-        </file>
-      </activation>
+      <id>coverage</id>
+      <modules>
+        <module>testing/coverage</module>
+      </modules>
+    </profile>
+
+    <!-- mvn -Plint: the formatter, the rules for dependencies, and a compilation with the linters. It has its own folder, because
+         the compiler plugin would take the classes of an ordinary build as up to date, and the linters would not see their sources. -->
+    <profile>
+      <id>lint</id>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerId>caching-javac</compilerId>
-              </configuration>
-              <dependencies>
-                <dependency>
-                  <groupId>dev.huck</groupId>
-                  <artifactId>caching-javac</artifactId>
-                  <version>${project.version}</version>
-                </dependency>
-              </dependencies>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <defaultGoal>test-compile</defaultGoal>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <!-- Error Prone's warnings are warnings of javac, so -Werror makes every one of them an error. -->
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-Xlint:${huck.lint}</arg>
+                    <arg>-Xdoclint:all,-missing</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>
+                      -Xplugin:ErrorProne
+                      -Xep:NullAway:ERROR
+                      -XepOpt:NullAway:AnnotatedPackages=dev.huck
+                      -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}
+                      ${huck.errorprone}
+                      ${huck.errorprone.main}
+                    </arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-Xlint:${huck.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>
+                      -Xplugin:ErrorProne
+                      -Xep:NullAway:OFF
+                      -Xep:AddressSelection:OFF
+                      -Xep:CatchAndPrintStackTrace:OFF
+                      -Xep:ClassCanBeStatic:OFF
+                      -Xep:FutureReturnValueIgnored:OFF
+                      -Xep:ThreadPriorityCheck:OFF
+                      -Xep:UnusedMethod:OFF
+                      -Xep:UnusedVariable:OFF
+                      ${huck.errorprone}
+                      ${huck.errorprone.test}
+                    </arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>${maven-enforcer-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>enforce</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.7,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <dependencyConvergence />
+                    <banDuplicatePomDependencyVersions />
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>org.lmdbjava:native</exclude>
+                      </excludes>
+                      <message>org.lmdbjava:native can't be on a module path; log-lmdb carries its contents.</message>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
 
@@ -830,84 +801,6 @@
       <properties>
         <huck.test.excluded />
       </properties>
-    </profile>
-    <!-- The compiler plugin would take the classes of a quick build as up to date, and the linters would never see their
-         sources. So a quick build leaves target/unchecked, and the next full build compiles the module again. -->
-    <profile>
-      <id>recompile</id>
-      <activation>
-        <file>
-          <exists>${basedir}/target/unchecked</exists>
-        </file>
-      </activation>
-      <properties>
-        <huck.recompile.phase>initialize</huck.recompile.phase>
-      </properties>
-    </profile>
-    <!-- -Pquick, or -DskipTests: no linters and no archives. The launchers build with it. -->
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
-        <huck.recompile.phase>none</huck.recompile.phase>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths combine.self="override" />
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.self="override" />
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.self="override" />
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>mark-unchecked</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>copy-resources</goal>
-                </goals>
-                <configuration>
-                  <resources>
-                    <resource>
-                      <directory>${project.basedir}</directory>
-                      <includes>
-                        <include>pom.xml</include>
-                      </includes>
-                    </resource>
-                  </resources>
-                  <outputDirectory>${project.build.directory}/unchecked</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- mvn install -DskipTests installs the artifacts that users' projects need. Tests are not compiled, and modules that
          export nothing get no javadoc. -->

@@ -1,12 +1,24 @@
 # shellcheck shell=bash
-# Functions that .ci/run and .ci/long share: installing programs, calling Maven, and listing what was skipped.
+# Functions that the scripts in .ci share: installing programs, calling Maven and the linters, and listing what was skipped.
 
 skips=$(mktemp)
 scratch=$(mktemp)
 tools=$PWD/target/tools
+# Tests of file names that are not ASCII need a locale with UTF-8.
+export LC_ALL=C.UTF-8
 
 say() { printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 skipped() { printf 'SKIPPED %s\n' "$*" >>"$skips"; }
+
+# Fails if a check was skipped that .ci/allowed-skips does not list.
+refuse_skips() {
+  local refused
+  refused=$(sed 's/^SKIPPED //' "$skips" | sort -u | { grep -Evx -f <(grep -Ev '^(#|$)' .ci/allowed-skips) || (($? == 1)); })
+  [[ -n $refused ]] || return 0
+  say 'these checks must not be skipped: install what they need, or add them to .ci/allowed-skips with a reason'
+  echo "$refused"
+  return 1
+}
 
 finish() {
   local status=$? job
@@ -51,6 +63,19 @@ conda() {
   command -v micromamba >/dev/null && micromamba create -q -y -p "$folder" -c conda-forge "$1" >"$scratch" 2>&1
 }
 
+# conda_program NAME[=VERSION]: installs a package of conda-forge, and puts its program NAME first on the path. The package's own
+# folder stays off the path, because it also has other programs, such as an openssl.
+conda_program() {
+  local name=${1%=*}
+  if conda "$1"; then
+    mkdir -p "$tools/bin"
+    ln -sf "$tools/$name/bin/$name" "$tools/bin/"
+    PATH=$tools/bin:$PATH
+  else
+    skipped "installing $1: micromamba could not install it"
+  fi
+}
+
 # The package is unpacked instead of installed, because installing it would start its service.
 install_promtool() {
   PATH=$tools/prometheus/usr/bin:$PATH
@@ -63,17 +88,6 @@ install_promtool() {
       { apt-get -qq download prometheus || { apt-get -qq update && apt-get -qq download prometheus; }; } &&
       dpkg -x prometheus_*.deb . && rm -- *.deb
   ) >"$scratch" 2>&1 || skipped "installing promtool: $(tail -n 1 "$scratch")"
-}
-
-# The clone is compared with Redis 8.8. Only the server goes on the path, because its folder also has an openssl.
-install_reference_redis() {
-  if conda redis-server=8.8; then
-    mkdir -p "$tools/reference-redis"
-    ln -sf "$tools/redis-server/bin/redis-server" "$tools/reference-redis/"
-    PATH=$tools/reference-redis:$PATH
-  else
-    skipped 'installing Redis 8.8: micromamba could not install it'
-  fi
 }
 
 # install_node_clients MODULE
@@ -99,18 +113,44 @@ find_jdk_25() {
   return 1
 }
 
-# Installs the programs that both scripts need.
-install_common() {
+install_maven() {
   [[ -n ${JAVA_HOME:-} ]] || command -v javac >/dev/null || debian openjdk-17-jdk-headless
   command -v mvn >/dev/null || debian maven
   command -v mvn >/dev/null || {
     echo 'Maven 3.8.7 or later and JDK 17 or later are needed: install them' >&2
     exit 1
   }
+}
+
+# Installs the programs that the tests of both .ci/run and .ci/long need.
+install_common() {
+  install_maven
   debian redis-tools redis-server python3-redis curl
-  install_reference_redis
+  # The clone is compared with this version.
+  conda_program redis-server=8.8
   install_promtool
   install_node_clients example-clone
+}
+
+install_linters() {
+  debian shellcheck
+  conda_program actionlint
+}
+
+lint() {
+  if command -v shellcheck >/dev/null; then
+    say 'shellcheck'
+    # Shell scripts are recognized by their first line, because most have no extension.
+    find . \( -name target -o -name node_modules -o -name .git -o -path './data*' \) -prune -o -type f -size -200k \
+      -exec awk 'FNR == 1 && /^#!.*[ \/](ba)?sh$|^# shellcheck shell/ { print FILENAME } { nextfile }' {} + |
+      xargs -d '\n' shellcheck -x
+  fi
+  if command -v actionlint >/dev/null; then
+    say 'actionlint'
+    actionlint .github/workflows/*.yml
+  fi
+  say 'mvn -Plint'
+  mvn -B -ntp -Plint,coverage
 }
 
 # maven ARGUMENT…: runs Maven, and records the tests that it skipped. The log store tests use a fixed seed, so that no run fails
@@ -128,6 +168,6 @@ maven() {
 run_tests() {
   local patterns=$1
   shift
-  maven verify -Pquick "-Dtest=${patterns//,/Test,}Test" "-Dit.test=${patterns//,/IT,}IT" \
+  maven verify "-Dtest=${patterns//,/Test,}Test" "-Dit.test=${patterns//,/IT,}IT" \
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "$@"
 }

@@ -179,7 +179,7 @@ build_if_stale() {
   build "$@"
 }
 
-# build [FLAG…]: builds only $module and its dependencies, without tests, linters and archives.
+# build [FLAG…]: builds only $module and its dependencies, without their tests.
 build() {
   command -v mvn >/dev/null || {
     echo "$program: it has to be built, and mvn (Maven 3.8.7 or later) is not on the path" >&2
@@ -188,7 +188,7 @@ build() {
   local target=$root/$module/target
   # A file that is edited during the build must count as newer than the build's result.
   touch "$target/build.started"
-  if ! mvn -B -f "$root/pom.xml" -pl "$module" -am -Pquick -Dmaven.test.skip=true -Dassembly.skipAssembly=true "$@" package \
+  if ! mvn -B -f "$root/pom.xml" -pl "$module" -am -Dmaven.test.skip=true "$@" package \
     </dev/null 2>&1 | tee "$target/build.log" | progress; then
     grep -E '^\[ERROR\]' "$target/build.log" | head -n 20 >&2 || true
     echo "$program: the build failed; all of it is in $target/build.log" >&2
