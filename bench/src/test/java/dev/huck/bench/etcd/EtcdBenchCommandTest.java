@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -24,6 +25,7 @@ class EtcdBenchCommandTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void etcdAndCoordinatorAreMeasuredWithEachLoad() {
         Path home = Path.of("..").toAbsolutePath().normalize();
         assumeTrue(Files.isDirectory(home.resolve("modules/coordination/target/app/lib")), "no packaged coordinator");

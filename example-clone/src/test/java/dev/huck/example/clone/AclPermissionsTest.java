@@ -25,11 +25,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests ACL permissions for every command of the engine, the transport and the clone, on nodes of every role. */
+@Tag("ci")
 class AclPermissionsTest {
     private static final String PASSWORD = "a long password";
 

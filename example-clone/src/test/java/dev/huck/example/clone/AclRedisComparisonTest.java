@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replies. The printed form of command rules is not compared, because Redis 7.0 condenses the rules while later
  * versions and Huck keep them as given.
  */
+@Tag("ci")
 class AclRedisComparisonTest {
     private static final int USERS = Integer.getInteger("huck.acl.users", 150);
 

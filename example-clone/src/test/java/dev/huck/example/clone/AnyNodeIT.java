@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that clients need not know the leader: any node serves them, or redirects them in the way that they expect. */
 @Timeout(180)
+@Tag("ci")
 class AnyNodeIT {
     /** A cluster with the default {@code --redirect}, shared by several tests. */
     @AutoClose
@@ -120,7 +121,6 @@ class AnyNodeIT {
     }
 
     @Test
-    @Tag("ci")
     void lettuceReconnectsWithoutErrorWhenItsNodeShutsDown() throws Exception {
         NodeProcess leader = SharedTestCluster.reset(shared);
         RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
@@ -139,7 +139,6 @@ class AnyNodeIT {
     }
 
     @Test
-    @Tag("ci")
     void redisClusterClientsGetMovedRedirectsAndSeeDeadNodes() throws Exception {
         RequiredPrograms.require("redis-cli");
         try (ClusterProcesses cluster = threeNodes("--redirect", "moved")) {
@@ -160,7 +159,6 @@ class AnyNodeIT {
     }
 
     @Test
-    @Tag("ci")
     void sentinelClientsAreDisconnectedWhenTheirNodeLosesLeadership() throws Exception {
         try (ClusterProcesses cluster = threeNodes("--redirect", "sentinel")) {
             NodeProcess leader = cluster.awaitLeader();

@@ -37,6 +37,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
 
 /** Tests that unmodified Redis clients with default settings connect, work and log no warnings. */
+@Tag("ci")
 class ClientsIT {
     private static final Path NODE_CLIENT = Path.of("src", "test", "node").toAbsolutePath();
 
@@ -162,7 +163,6 @@ class ClientsIT {
     }
 
     @Test
-    @Tag("ci")
     void redisBenchmarkRunsWithoutAWarning() throws Exception {
         RequiredPrograms.require("redis-benchmark");
         ProcessResult run = run(

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the snapshots, the determinism and the {@code INFO} output of the clone's state machine. */
@@ -95,6 +96,7 @@ class CloneMachineTest {
      * too.
      */
     @Test
+    @Tag("ci")
     void logReplayGivesIdenticalSnapshotsAndRepliesOnEveryNode() throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(8);
         RandomCommandGenerator commands = new RandomCommandGenerator(machine.commands(), random, List.of());

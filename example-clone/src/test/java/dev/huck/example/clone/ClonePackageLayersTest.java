@@ -8,11 +8,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the clone's packages have no cycles, and depend on each other only in the order of the table in DESIGN.md.
  */
+@Tag("ci")
 class ClonePackageLayersTest {
     private static final String ROOT = CloneMachine.class.getPackageName();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that {@code PUBLISH}, {@code PUBSUB}, {@code CLIENT LIST} and {@code CLIENT KILL} see all nodes' clients. */
+@Tag("ci")
 class ClusterWideClientsTest {
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
@@ -175,7 +176,6 @@ class ClusterWideClientsTest {
     }
 
     @Test
-    @Tag("ci")
     void clientsOfADeadNodeAreNeitherCountedNorListed() throws IOException {
         try (RespTestClient subscriber = connect(1);
                 RespTestClient client = connect(2)) {

@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that a client of a follower gets messages, and sees the settings and statistics of that follower, as on a
  * single server.
  */
+@Tag("ci")
 class FollowerClientTest {
     private static final int TIMES = 30;
     private static final String EVENTS = "notify-keyspace-events";

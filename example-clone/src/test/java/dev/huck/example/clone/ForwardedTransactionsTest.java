@@ -7,11 +7,13 @@ import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions of clients that are connected to a follower, which learns of writes later than the leader. */
+@Tag("ci")
 class ForwardedTransactionsTest {
     private static final int TIMES = 40;
 

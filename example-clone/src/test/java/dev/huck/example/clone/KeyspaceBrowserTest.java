@@ -17,10 +17,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what the status page and the metrics show of the keys. */
+@Tag("ci")
 class KeyspaceBrowserTest {
     private static final String DATA = "/page/data/clone?view=";
     private static final String ADMIN = "default:secret";

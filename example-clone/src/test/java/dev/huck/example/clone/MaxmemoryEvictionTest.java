@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -226,6 +227,7 @@ class MaxmemoryEvictionTest {
 
     /** Otherwise a node that started from a snapshot would evict different keys than the other nodes. */
     @Test
+    @Tag("ci")
     void estimatedMemoryUsageDependsOnlyOnTheData() throws IOException {
         policy("allkeys-lfu");
         RandomCommandGenerator commands = new RandomCommandGenerator(

@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions on a real node, which has built-in commands in addition to those of the state machine. */
+@Tag("ci")
 class MultiExecOnNodeTest {
     private static final ErrorReply ABORTED =
             new ErrorReply("EXECABORT Transaction discarded because of previous errors.");

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RestoreCommandTest {
@@ -107,6 +108,7 @@ class RestoreCommandTest {
 
     /** The checksums are valid, so that the corrupt bytes reach the decoders. */
     @Test
+    @Tag("ci")
     void corruptPayloadIsEitherRefusedWithoutEffectOrRestoredAsAValidValue() {
         List<byte[]> seeds = seeds();
         Random random = new Random(Long.getLong("huck.seed", 1));

@@ -3,9 +3,11 @@ package dev.huck.guide;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.testkit.cluster.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("ci")
 class GreeterTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(3, () -> new Greeter(1));

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.transport.TransportContract;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class InProcessTransportTest extends TransportContract {
     @Override
     protected TransportProvider provider() {

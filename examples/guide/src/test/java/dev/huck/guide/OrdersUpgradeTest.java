@@ -8,9 +8,11 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("SameNameButDifferent") // two releases of one program
+@Tag("ci")
 class OrdersUpgradeTest {
     interface Before {
         @Write

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which files the Chronicle store syncs and in which order, and how the store behaves after a disk failure. */
+@Tag("ci")
 class ChronicleDurabilityTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 

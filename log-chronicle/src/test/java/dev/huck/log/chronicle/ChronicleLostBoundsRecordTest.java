@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages the record of a truncation, compaction or reset. The removed entries must not reappear, and the remaining
  * entries must survive.
  */
+@Tag("ci")
 class ChronicleLostBoundsRecordTest {
     @TempDir
     private Path folder;

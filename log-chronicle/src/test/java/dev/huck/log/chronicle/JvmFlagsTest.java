@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens a log in child JVMs, on the module path and on the class path, with and without the flags that Chronicle needs.
  */
+@Tag("ci")
 class JvmFlagsTest {
     private static final ProcessOutput OPENED = new ProcessOutput("opened", "");
 

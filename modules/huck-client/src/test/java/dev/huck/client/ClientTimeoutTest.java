@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Every kind of call ends at its timeout. Without that, each would take five seconds or longer. */
 @Timeout(60)
+@Tag("ci")
 class ClientTimeoutTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LATEST_END = Duration.ofMillis(2_800);

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Clients of a group that is missing, or is dropped and created again. */
 @Timeout(60)
+@Tag("ci")
 class GroupClientTest {
     @RegisterExtension
     static final TestCluster CLUSTER =

@@ -24,12 +24,14 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A state machine's errors with Huck's codes, on each way to a client. */
 @Timeout(60)
+@Tag("ci")
 class MachineErrorsTest {
     private static final List<String> ERRORS = List.of(
             "BUSY the room is taken",

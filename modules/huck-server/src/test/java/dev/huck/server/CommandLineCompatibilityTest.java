@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the options of every released {@code bin/clone} still work, so that existing scripts and systemd units
  * do.
  */
+@Tag("ci")
 class CommandLineCompatibilityTest {
     private static final HuckServer SERVER = HuckServer.of("test", EmptyMachine::new);
 

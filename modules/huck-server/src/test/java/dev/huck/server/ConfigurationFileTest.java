@@ -73,6 +73,7 @@ class ConfigurationFileTest {
 
     /** Random settings must be read back unchanged, whatever the file's syntax variant, line ends and encoding. */
     @Test
+    @Tag("ci")
     void randomlyFormattedFileGivesTheSameSettings() throws IOException {
         Random random = new Random(28);
         List<Setting> settings = List.of(
@@ -104,6 +105,7 @@ class ConfigurationFileTest {
     /** For any file content, parsing either succeeds or fails with a usage message. Part of {@code bin/huck-fuzz}. */
     @Test
     @Tag("fuzz")
+    @Tag("ci")
     void randomBytesAreParsedOrRejectedWithAMessage() throws IOException {
         long seed = Long.getLong("huck.seed", 29);
         Random random = new Random(seed);

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
@@ -27,6 +28,7 @@ import org.yaml.snakeyaml.Yaml;
  * Checks that the Dockerfile, the Compose file and the Kubernetes manifest are well-formed, and that a node accepts
  * their settings.
  */
+@Tag("ci")
 class DockerAndKubernetesFilesTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
 

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that sets and maps have the same iteration order on every node, whatever their declared type. */
@@ -102,6 +103,7 @@ class DeterministicIterationOrderTest {
     }
 
     @Test
+    @Tag("ci")
     void machineWithSetsPassesTheStormSimulation() {
         Storm.of(() -> Machines.json(
                         new GuestListState(), commands -> commands.write("enter name", (guests, context, command) -> {
@@ -180,7 +182,7 @@ class DeterministicIterationOrderTest {
         restore(
                 machine(state),
                 "{\"backwards\":{},\"counts\":{\"b\":2,\"a\":1},\"groups\":{\"a\":[\"ab\",\"aa\"]},\"hashed\":[\"b\",\"a\"],"
-                        + "\"names\":[\"b\",\"a\"]}");
+                    + "\"names\":[\"b\",\"a\"]}");
         assertEquals("[b, a] [b, a] {b=2, a=1} {a=[ab, aa]} {}", state.all());
     }
 

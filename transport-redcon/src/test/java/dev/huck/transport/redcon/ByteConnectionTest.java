@@ -27,9 +27,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the guarantees for a service that speaks a protocol other than RESP, and its isolation from other clients. */
+@Tag("ci")
 class ByteConnectionTest {
     private static final int MIB = 1 << 20;
 

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that malformed or oversized input gets a clear error or a disconnect, that memory stays bounded, and that
  * other clients are still served.
  */
+@Tag("ci")
 class MalformedInputTest {
     private static final long MIB = 1 << 20;
     private TransportFixture served;

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how clients are asked to move to another node. */
+@Tag("ci")
 class MovingNotifierTest {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(120)
 @EnabledIf("areInstalled")
+@Tag("ci")
 class OpenSslTest {
     private static final Pattern COMMANDS = Pattern.compile("```sh\n(openssl req -x509.*?)```", Pattern.DOTALL);
 
@@ -69,7 +70,6 @@ class OpenSslTest {
         assertEquals("a.crt: OK\n", run("openssl verify -x509_strict -CAfile ca.crt a.crt"));
     }
 
-    @Tag("ci")
     @ParameterizedTest
     @CsvSource({
         "genrsa -traditional 2048,         RSA",
@@ -84,7 +84,6 @@ class OpenSslTest {
         }
     }
 
-    @Tag("ci")
     @ParameterizedTest
     @CsvSource({
         "genrsa -traditional 2048,                                does not belong to the first certificate",

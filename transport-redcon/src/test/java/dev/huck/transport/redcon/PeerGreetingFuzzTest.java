@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("fuzz")
+@Tag("ci")
 class PeerGreetingFuzzTest {
     private static final int ROUNDS = 100;
     private static final long NANOS = Long.getLong("huck.fuzz.seconds", 0) * 1_000_000_000L;

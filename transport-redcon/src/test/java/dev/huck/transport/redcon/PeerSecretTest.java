@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
+@Tag("ci")
 class PeerSecretTest {
     private static final String SECRET = "a secret of nodes";
 
@@ -90,7 +91,6 @@ class PeerSecretTest {
         }
     }
 
-    @Tag("ci")
     @Test
     void whitespaceAroundASecretIsLoggedAndStaysPartOfTheSecret() throws Exception {
         try (TransportLogCapture logged = new TransportLogCapture();

@@ -9,9 +9,11 @@ import dev.huck.raft.api.spi.Protocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that clients of several protocols on one port are distinguished by their first bytes. */
+@Tag("ci")
 class ProtocolDetectionTest {
     private static final LineProtocol LINES = new LineProtocol();
     private static final LineProtocol ROWS = new LineProtocol("rows", "line up\n");

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import dev.huck.raft.api.spi.ClientConnection;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests push messages, which the engine writes from its own thread to clients that have no command in progress. */
+@Tag("ci")
 class PushMessageTest {
     private static final int MIB = 1 << 20;
 

@@ -19,9 +19,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests connection takeover: after the command LINES, a connection speaks a line-based protocol. */
+@Tag("ci")
 class RespConnectionTakeoverTest {
     private static final LineProtocol LINES = new LineProtocol("lines", "");
     private TransportFixture served;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a real redis-server and this transport give the same replies to the same bytes. */
+@Tag("ci")
 class RespDifferentialTest {
     private static final Pattern UNKNOWN = Pattern.compile("-ERR unknown command [^\r\n]*");
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that, when TLS between two nodes fails, both nodes log the reason. */
 @Timeout(60)
+@Tag("ci")
 class TlsBetweenPeersTest {
     private static final String REFUSED = "it refuses this node's certificate of CN=";
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class CopyOnWriteBTreeTest {
 
     @ParameterizedTest
@@ -268,7 +269,6 @@ class CopyOnWriteBTreeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {51, 52, 53, 54, 55, 56, 57, 58})
-    @Tag("ci")
     void rangeRemovalDeletesExactlyTheKeysInTheRange(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         CopyOnWriteBTree tree = new CopyOnWriteBTree();
@@ -347,7 +347,6 @@ class CopyOnWriteBTreeTest {
     /** Ranks must also be correct in captured views, and after nodes are split, merged, copied or dropped. */
     @ParameterizedTest
     @ValueSource(longs = {81, 82, 83, 84, 85, 86, 87, 88})
-    @Tag("ci")
     void keyRanksStayCorrectUnderRandomOperations(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         CopyOnWriteBTree tree = new CopyOnWriteBTree();
@@ -440,7 +439,6 @@ class CopyOnWriteBTreeTest {
     }
 
     @Test
-    @Tag("ci")
     void capturedViewCanBeReadByAnotherThreadWhileTheTreeChanges() throws Exception {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(31);
         CopyOnWriteBTree tree = new CopyOnWriteBTree();

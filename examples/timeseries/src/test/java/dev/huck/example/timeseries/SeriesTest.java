@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SeriesTest {
@@ -42,6 +43,7 @@ class SeriesTest {
 
     /** Most points arrive in order, some late, and some twice. */
     @Test
+    @Tag("ci")
     void seriesMatchesSortedMapModel() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what the status page and the metrics show of the tree and the locks. */
+@Tag("ci")
 class CoordinatorDataBrowserTest {
     private static final String DATA = "/page/data/coordinator?view=";
     private static final String ADMIN = "default:secret";

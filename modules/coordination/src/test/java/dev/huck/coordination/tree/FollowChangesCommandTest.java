@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 class FollowChangesCommandTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);

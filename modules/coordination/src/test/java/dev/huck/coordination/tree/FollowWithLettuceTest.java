@@ -16,10 +16,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that Lettuce, which speaks RESP3 by default, decodes the pushes of {@code FOLLOW}. */
+@Tag("ci")
 class FollowWithLettuceTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new).options(options -> options.backend("memory"));

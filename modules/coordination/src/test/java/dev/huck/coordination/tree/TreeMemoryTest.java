@@ -10,9 +10,11 @@ import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.ReadContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures the memory for each tree node. {@code -Dhuck.nodes=1000000} runs with a million nodes. */
+@Tag("ci")
 class TreeMemoryTest {
     private static final int NODES = Integer.getInteger("huck.nodes", 100_000);
 

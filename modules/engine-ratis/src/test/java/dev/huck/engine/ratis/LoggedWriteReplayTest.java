@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A logged write has the same outcome in every replay, or the node stops. These machines have no schema. */
+@Tag("ci")
 class LoggedWriteReplayTest {
     private static final VersionRange BOTH = new VersionRange(1, 2);
     private static final VersionRange SECOND = new VersionRange(2, 2);

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests one or two in-process nodes: their directories, membership changes, and backups moved between the two engines.
  */
+@Tag("ci")
 class RatisNodeTest {
     @TempDir
     Path folder;
@@ -70,7 +71,6 @@ class RatisNodeTest {
     }
 
     @Test
-    @Tag("ci")
     void restartedNodeKeepsItsState() throws Exception {
         Options options = options("ratis", "a").build();
         try (Node node = open(options)) {
@@ -85,7 +85,6 @@ class RatisNodeTest {
     }
 
     @Test
-    @Tag("ci")
     void nodeThatACallbackHasClosedReleasesItsDirectory() throws Exception {
         Options options = options("ratis", "a").build();
         Node node = open(options);
@@ -226,7 +225,6 @@ class RatisNodeTest {
     }
 
     @Test
-    @Tag("ci")
     void backupOfEitherEngineRestoresIntoTheOtherEngine() throws Exception {
         Path first = backup(options("raft", "huck").build());
         Options restored = options("ratis", "ratis").restore(first).build();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * earlier scripts and on a new interpreter. {@code -Dhuck.history.scripts} and {@code -Dhuck.history.seed} set the
  * number of scripts and the seed.
  */
+@Tag("ci")
 class ScriptDeterminismTest extends LuaEngineTestBase {
     private static final int SCRIPTS = Integer.getInteger("huck.history.scripts", 60);
     private static final long SEED = Long.getLong("huck.history.seed", 1);

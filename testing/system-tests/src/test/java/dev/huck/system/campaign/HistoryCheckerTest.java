@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,7 @@ class HistoryCheckerTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("ci")
     void checkerFindsAnomalyInLongConcurrentHistory(Anomaly anomaly) {
         for (int seed = 0; seed < 20; seed++) {
             List<RecordedOperation> history =

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node that has bootstrapped its own cluster although it was meant to be a member of another cluster. */
 @Timeout(120)
+@Tag("ci")
 class AccidentalBootstrapTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(1, TicketCounterMachine::machine)

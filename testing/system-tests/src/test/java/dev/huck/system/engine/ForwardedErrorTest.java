@@ -14,10 +14,12 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.DataInput;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("ci")
 class ForwardedErrorTest {
     private static final String TEXT = "UNKNOWN account 'carol'";
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that all nodes have byte-identical state, whether they applied each command live, replayed the log or installed
  * a snapshot, even if the state machine uses time, random numbers and blocking commands.
  */
+@Tag("ci")
 class ReplicaStateEqualityTest {
     private static final AtomicInteger RESTORED = new AtomicInteger();
 

@@ -20,6 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the launcher scripts of {@code bin} in a temporary source tree, with fake mvn and java programs that only
  * record their calls.
  */
+@Tag("ci")
 class LauncherScriptTest {
     private static final Path BIN = RepositoryPaths.resolve("bin");
 

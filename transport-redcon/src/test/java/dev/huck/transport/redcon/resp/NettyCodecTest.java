@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -83,6 +84,7 @@ class NettyCodecTest {
     }
 
     @Test
+    @Tag("ci")
     void largeValuesAreDecodedFromSingleBytes() throws RespProtocolException {
         for (int length : new int[] {64 << 10, ReplyBuffer.LARGE_REPLY_BYTES + 1}) {
             String value = "x".repeat(length);

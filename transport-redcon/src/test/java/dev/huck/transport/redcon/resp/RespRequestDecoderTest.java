@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class RespRequestDecoderTest {
     }
 
     @Test
+    @Tag("ci")
     void largeCommandsInRandomChunksAreDecodedCompletely() {
         for (long seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first letter of a node's id is its zone. */
@@ -157,6 +158,7 @@ class VoterPlannerTest {
     }
 
     @Test
+    @Tag("ci")
     void randomClustersGetFewVotersThatSurviveTheLossOfAZoneAndIncludeTheHighestPriority() {
         for (int seed = 0; seed < 500; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests the lock on a node's directory, mainly as taken by tools that only read the directory. */
 @SuppressWarnings("try") // some resources only need to be open, and are not used
+@Tag("ci")
 class DirectoryLockTest {
     @TempDir
     private Path folder;

@@ -10,6 +10,7 @@ import dev.huck.raft.core.replica.bootstrap.BootstrapElection.PromiseToFounder;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.WaitForPeers;
 import dev.huck.raft.core.replica.bootstrap.BootstrapModelChecker.ModelCheckResult;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ class BootstrapElectionTest {
     }
 
     @Test
+    @Tag("ci")
     void checkerFindsTwoClustersIfNodeCreatesOneDespiteItsPromise() {
         BootstrapModelChecker.ElectionAlgorithm wrong = (self, expect, others) -> {
             long heard = others.stream()

@@ -19,6 +19,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class EventLoopWakeupBatcherTest {
@@ -106,6 +107,7 @@ final class EventLoopWakeupBatcherTest {
      * the request.
      */
     @Test
+    @Tag("ci")
     void noRequestIsMissedWhenSubmittedWhileTheLimitIsLowered() throws Exception {
         List<QueuedClientCommand> operation = writes(1);
         Semaphore found = new Semaphore(0);
