@@ -2,7 +2,6 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -188,7 +187,6 @@ final class ApplyScheduler {
     void rebuilt(long index, long restoreIndex) {
         if (restoreIndex < restoring) {
             // The rebuild began before the state machine was asked to restore a newer snapshot, which it will do next.
-            CoverageMark.REBUILD_OVERTAKEN_BY_SNAPSHOT.reach();
             return;
         }
         if (index < raft.log.base().index()) {

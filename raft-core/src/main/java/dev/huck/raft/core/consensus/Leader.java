@@ -110,11 +110,11 @@ final class Leader implements RoleState {
         long ahead = replication.voterAheadOf(raft.applyScheduler.applied());
         notBehindAt = ahead == 0 ? raft.now : notBehindAt;
         if (isStalled(2) || mustStepDownAsSuspect()) {
-            CoverageMark.LEADER_STALLS.reachIf(isStalled(2));
             raft.becomeFollower(raft.term);
             return;
         }
         if (isStalled(1)) {
+            CoverageMark.STALLED_LEADER_TRANSFERS.reach();
             transfer(isMachineStalled(1) ? ahead : 0);
         }
         if (raft.now >= deadline()) {

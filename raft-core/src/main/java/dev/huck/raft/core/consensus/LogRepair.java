@@ -215,7 +215,6 @@ final class LogRepair {
         CoverageMark.REPAIR_FETCHES_ENTRIES.reachIf(!same.isEmpty());
         if (!same.isEmpty() && !isOld) {
             // The sender's log contains this position and a known position of the old log, so this
-            CoverageMark.REPAIR_PROVES_PREFIX.reach();
             repaired = answer.previous();
             // log is a prefix of the old one.
         }

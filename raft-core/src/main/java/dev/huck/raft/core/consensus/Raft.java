@@ -561,7 +561,6 @@ public final class Raft {
         }
         CoverageMark.CONFLICTING_ENTRIES_TRUNCATED.reach();
         CoverageMark.CONFIGURATION_TRUNCATED.reachIf(configurations.current().index() >= from);
-        CoverageMark.UNWRITTEN_ENTRIES_TRUNCATED.reachIf(log.persisted() < log.lastIndex());
         log.truncateSuffix(from);
         configurations.truncateSuffix(from);
         outbox.truncateSuffix(from);
@@ -578,7 +577,6 @@ public final class Raft {
     void installed(LogPosition position, Configuration configuration, long stamp) {
         if (position.index() > commit) {
             if (log.contains(position)) {
-                CoverageMark.SNAPSHOT_ALREADY_IN_LOG.reach();
                 commit = position.index(); // All entries that a snapshot covers are committed.
             } else if (role instanceof Leader) {
                 throw new AssertionError("a leader lacks " + position + ", which is committed");

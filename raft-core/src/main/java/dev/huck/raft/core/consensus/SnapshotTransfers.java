@@ -116,11 +116,9 @@ final class SnapshotTransfers {
 
     /** Whether a member responds but stores no entries: its disk may hang, and then it can't read a snapshot either. */
     private boolean isStalled(PeerProgress member) {
-        boolean isStalled = !member.inflight.isEmpty()
+        return !member.inflight.isEmpty()
                 && raft.now - member.matchMovedAt
                         > SOURCE_TIMEOUTS * raft.settings().electionMaxNanos();
-        CoverageMark.SNAPSHOT_SOURCE_STALLED.reachIf(isStalled);
-        return isStalled;
     }
 
     /** How many peers a member is sending a snapshot to. */

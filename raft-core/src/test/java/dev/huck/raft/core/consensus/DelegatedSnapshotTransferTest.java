@@ -104,6 +104,19 @@ class DelegatedSnapshotTransferTest {
     }
 
     @Test
+    void memberThatRespondsButHasStoredNoEntryForLongIsNotAsked() {
+        cluster.cutOff.add(behind.id);
+        learner.slowDisk = true;
+        cluster.propose(leader, "never stored by the learner");
+        cluster.run(13_000);
+        read(leader, covered, 0); // The leader has chosen itself as the sender while the node was silent.
+        cluster.cutOff.clear();
+        cluster.run(700);
+        assertEquals(List.of(), reads(learner));
+        assertFalse(reads(voter).isEmpty());
+    }
+
+    @Test
     void nextChunkComesFromTheMemberThatSentTheFirst() {
         cluster.run(700);
         read(learner, covered, 6);

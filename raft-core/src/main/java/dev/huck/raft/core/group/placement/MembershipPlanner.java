@@ -5,7 +5,6 @@ import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Voting;
-import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ReplicaRecord;
@@ -109,8 +108,6 @@ final class MembershipPlanner {
                 steps.add(new ChangeDirectory(DirectoryCommands.removed(group, replica)));
             } else if (group.nodes().contains(replica.node()) && mayBeNeededForQuorum(member)) {
                 // The node is wanted again, and the other voters may have no quorum without this replica.
-                CoverageMark.GROUP_LEAVING_LEADER_REINSTATED.reachIf(member.storeId() == status.storeId());
-                CoverageMark.GROUP_LEAVING_FOLLOWER_REINSTATED.reachIf(member.storeId() != status.storeId());
                 steps.add(new ChangeDirectory(DirectoryCommands.reinstate(group, replica)));
             } else if (member.storeId() == status.storeId() || hasDrainedClients.test(replica)) {
                 remove(member);

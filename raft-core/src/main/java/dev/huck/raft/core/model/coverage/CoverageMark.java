@@ -13,7 +13,7 @@ public enum CoverageMark {
     VOTE_IGNORED_BESIDE_LEADER("a node in contact with its leader ignores a vote request of a later term"),
     CANDIDATE_LEARNS_OF_REMOVAL("a reply to a pre-vote proves to the candidate that it was removed"),
     LEADER_LOSES_QUORUM("a leader that no quorum answers steps down"),
-    LEADER_STALLS("a leader whose log or state machine makes no progress steps down"),
+    STALLED_LEADER_TRANSFERS("a leader whose log or state machine makes no progress offers its leadership"),
     LEADER_DISK_HANGS("a leader steps down because its disk has completed no request for long"),
     LEADER_RESUMES_WITH_APPENDS_IN_FLIGHT("a leader continues after a pause while appends are unanswered"),
     TRANSFER_TIMES_OUT("the chosen voter does not take over leadership in time"),
@@ -26,19 +26,16 @@ public enum CoverageMark {
 
     CONFLICTING_ENTRIES_TRUNCATED("a follower truncates entries that conflict with the leader's"),
     CONFIGURATION_TRUNCATED("a truncation removes a configuration, so that the previous one is active again"),
-    UNWRITTEN_ENTRIES_TRUNCATED("a truncation removes entries that are still being written"),
     MATCH_INDEX_LOWERED("a follower reports fewer entries than it had acknowledged"),
     OVERSIZED_ENTRY_WAITS("an entry larger than the window waits until nothing else is in flight"),
 
     // ---- snapshot transfers
 
     SNAPSHOT_REPLACES_LOG("a received snapshot replaces the log and the state"),
-    SNAPSHOT_ALREADY_IN_LOG("a received snapshot ends at an entry that the log has"),
     SNAPSHOT_ALREADY_COMMITTED("a follower declines a snapshot of entries that it has committed"),
     SNAPSHOT_SENT_BY_MEMBER("a member other than the leader sends a chunk of a snapshot"),
     SNAPSHOT_SOURCE_DECLINES("the chosen member has no suitable snapshot, and the leader chooses another"),
     SNAPSHOT_SOURCE_TIMES_OUT("the chosen member makes no progress, and the leader chooses another"),
-    SNAPSHOT_SOURCE_STALLED("a member that does not write its log is not asked to send a snapshot"),
     SNAPSHOT_OUTDATED_IN_TRANSFER("the log is compacted beyond a snapshot that is partly sent"),
     SNAPSHOT_UNREADABLE("a snapshot that is to be sent can't be read"),
     SNAPSHOT_NOT_STORED("a received chunk of a snapshot can't be stored"),
@@ -53,7 +50,6 @@ public enum CoverageMark {
     LOG_SET_ASIDE("a log whose end is unknown is set aside"),
     LOG_MISSING("a node that had a log starts without one"),
     LOG_RESET_TO_SNAPSHOT("a node starts with a snapshot that its log does not reach"),
-    LOG_REWRITTEN("a log is rewritten because a sync failed during the last start"),
     UNTRUSTED_ENTRIES_DROPPED("a node drops the entries after its last sync, because a write has failed"),
     FIRST_ENTRIES_SYNCED_AT_START("a node finds entries although its node file does not yet record a log"),
     SALVAGED_TAIL_DAMAGED("the file of salvaged entries can't be opened"),
@@ -71,7 +67,6 @@ public enum CoverageMark {
     // ---- repair of a damaged log
 
     REPAIR_FETCHES_ENTRIES("a node without a leader gets lost entries from another node"),
-    REPAIR_PROVES_PREFIX("a reply proves that the log is a prefix of the damaged one"),
     REPAIR_SERVED_FROM_SALVAGED_TAIL("a node that is itself under repair sends salvaged entries"),
     REPAIR_SERVED_AFTER_OWN_GAP("a node sends a salvaged entry although it has lost the entry before it"),
     REPAIR_ENDS_BY_CONTRADICTION("a later leader's entries show that the lost ones were never committed"),
@@ -120,8 +115,6 @@ public enum CoverageMark {
     FORWARDED_WRITE_ABSENT_FROM_LOG("the log shows that the lost leader has not executed a write"),
     FORWARDED_WRITE_UNKNOWN("the log does not show what became of a write whose leader was lost"),
     FORWARDED_READ_AFTER_UNRESOLVED_WRITE("a read fails because the leader may have run it without an earlier write"),
-    RETURNED_READ_OVERTAKEN(
-            "a read that the leader has returned fails, because a later write of its connection is done"),
     RETURNED_READ_FOLLOWS_ANSWERED_COMMAND(
             "a read is not sent again, because a later command of its connection was executed or may have been"),
     BLOCKED_REPLY_RESENT("the leader sends the reply to a blocking command again"),
@@ -139,21 +132,15 @@ public enum CoverageMark {
     DIVERGENCE_PARTNER_REBUILT("the search ends because the other state machine was rebuilt meanwhile"),
     DIVERGENCE_IGNORES_EARLIER_REPLY("a search ignores the reply to an earlier request"),
     DIVERGENCE_WITHOUT_MAJORITY("no majority of voters agrees, so no node is blamed"),
-    DIVERGENCE_OF_SOLE_VOTER("the only voter and a learner differ, and neither is blamed"),
     DIVERGED_MACHINE_REBUILT("a diverged state machine is rebuilt from an earlier snapshot"),
     DIVERGED_MACHINE_UNRECOVERABLE("a diverged state machine can't be rebuilt, and stays out of service"),
-    REBUILD_KEEPS_RECEIVED_SNAPSHOT("a rebuild keeps a snapshot that has just arrived"),
-    REBUILD_OVERTAKEN_BY_SNAPSHOT("a rebuild ends after a newer snapshot was handed to the state machine"),
 
     // ---- further groups
 
     GROUP_FOUNDING_INTERRUPTED("a founder restarts before it has stored its group's settings"),
     GROUP_MOVED_REPLICA_LOCATED("a group's leader finds a silent replica at its node's new address"),
-    GROUP_LEAVING_LEADER_REINSTATED("a leaving leader stays, because its node is wanted again"),
-    GROUP_LEAVING_FOLLOWER_REINSTATED("a leaving follower stays, because its node is wanted again and a voter is down"),
     GROUP_SURPLUS_LEADER_TRANSFERS("a replica that is to be removed transfers its leadership first"),
-    GROUP_FOLDER_LOST("a node reports that the folder of its replica is missing"),
-    GROUP_STOPPED_REPLICA_RELEASES_MEMORY("a replica stops while commands of its clients hold memory");
+    GROUP_FOLDER_LOST("a node reports that the folder of its replica is missing");
 
     private final String description;
 

@@ -3,7 +3,6 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.function.Consumer;
@@ -98,9 +97,7 @@ public record ProcessResources(
 
     /** Ends the remaining threads and unlocks the directory for the next node. Call after {@link #stop}. */
     public void close() {
-        long held = budget.held();
         budget.closeView();
-        CoverageMark.GROUP_STOPPED_REPLICA_RELEASES_MEMORY.reachIf(budget.held() < held);
         environment.close();
     }
 }

@@ -162,7 +162,6 @@ public final class NodeStartup {
         }
         try {
             if (record.trusted() == NodeRecord.NOTHING) {
-                CoverageMark.LOG_REWRITTEN.reach();
                 LOG.warn("a sync of this node's log failed during its last start: rewriting the log");
                 log.rewrite(newest);
             } else {

@@ -315,7 +315,6 @@ final class ReadExecutor {
                     && !later.overtakesReads()
                     && later.state() == OperationState.DONE;
             if (later instanceof QueuedWrite write && (replaced || write.isOutcomeUnknown() || executed)) {
-                CoverageMark.RETURNED_READ_OVERTAKEN.reachIf(executed);
                 return true;
             }
         }

@@ -451,7 +451,6 @@ public final class DivergenceDetector {
             }
         }
         CoverageMark.DIVERGENCE_WITHOUT_MAJORITY.reach();
-        CoverageMark.DIVERGENCE_OF_SOLE_VOTER.reachIf(voters == 1);
         return 0;
     }
 }

@@ -8,7 +8,6 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -327,7 +326,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
             return false;
         }
         for (SnapshotInfo info : snapshots.all()) {
-            CoverageMark.REBUILD_KEEPS_RECEIVED_SNAPSHOT.reachIf(info.position().index() > index());
             if (info.position().index() >= index && info.position().index() <= index()) {
                 snapshots.discardBad(info);
             }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
 import org.junit.jupiter.api.Test;
 
 class ClientMemoryBudgetTest {
@@ -16,6 +18,21 @@ class ClientMemoryBudgetTest {
         assertTrue(node.account(0, UNCOUNTED + 600));
         assertFalse(replica.account(0, UNCOUNTED + 600));
         assertEquals(1_200, node.held());
+    }
+
+    @Test
+    void closedReplicaHasReleasedTheMemoryOfItsUnansweredCommands() {
+        Options options = Options.builder().build();
+        ProcessResources home = ProcessResources.of(new NodeTestEnvironment(log -> log), options, null);
+        ProcessResources stopping = home.forReplica(new NodeTestEnvironment(log -> log), options, null);
+        stopping.budget().account(0, UNCOUNTED + 600);
+        assertEquals(600, home.budget().held());
+
+        stopping.stopThreads();
+        stopping.close();
+
+        assertEquals(0, home.budget().held());
+        home.stopThreads();
     }
 
     @Test

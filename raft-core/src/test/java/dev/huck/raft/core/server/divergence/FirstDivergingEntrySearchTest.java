@@ -421,6 +421,17 @@ class FirstDivergingEntrySearchTest {
     }
 
     @Test
+    void onlyVoterDoesNotBlameALearnerThatDiffersFromIt() {
+        members(1, 1);
+        apply(100);
+        reported(2, 100, 1);
+        answer(takeSingleRequest(), 2, 1, 100, 1);
+        answerAll(takeSingleRequest(), 0);
+        assertEquals(0, findings.get(0).outlier());
+        assertEquals(Set.of(2L), findings.get(0).others());
+    }
+
+    @Test
     void majorityOfVotersIdentifiesOutlierWithoutLearners() {
         members(3, 2);
         apply(100);
