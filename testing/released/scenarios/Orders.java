@@ -9,6 +9,7 @@ import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.server.HuckServer;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A typed service, which {@code testing/released/make} compiles against a release. Version 1 of the program is this file
- * without the lines that end with the comment "v2".
+ * without the lines that end with the comment "v2". The script also derives two incompatible programs, by replacing text.
  */
 public interface Orders {
     @Write("Adds to the stock of an article.")
@@ -39,6 +40,18 @@ public interface Orders {
 
     @Write("Returns the version of the service that is in use.")
     int activeVersion();
+
+    @Write("Schedules a call of remind, and returns the timer's id.")
+    long remindLater(String text, long seconds);
+
+    @Write("Adds to the reminders, and then throws if the text ends with 'fails'.")
+    void remind(String text);
+
+    @Write
+    boolean cancelReminder(long timer);
+
+    @Read
+    List<String> reminders();
 
     @Read
     Optional<Order> order(long number);
@@ -104,6 +117,7 @@ public interface Orders {
         private final Map<Long, Order> orders = new TreeMap<>();
         /** Has a line for each write that was executed, with the version under which it ran. */
         private final List<String> history = new ArrayList<>();
+        private final List<String> reminders = new ArrayList<>();
         @Since(2) private final List<Long> cancelled = new ArrayList<>(); // v2
 
         @Override
@@ -152,6 +166,29 @@ public interface Orders {
         @Override
         public int activeVersion() {
             return CallContext.write().version();
+        }
+
+        @Override
+        public long remindLater(String text, long seconds) {
+            return CallContext.schedule(Orders.class, Duration.ofSeconds(seconds), service -> service.remind(text));
+        }
+
+        @Override
+        public void remind(String text) {
+            reminders.add(text);
+            if (text.endsWith("fails")) {
+                throw new IllegalArgumentException(text);
+            }
+        }
+
+        @Override
+        public boolean cancelReminder(long timer) {
+            return CallContext.cancel(timer);
+        }
+
+        @Override
+        public List<String> reminders() {
+            return reminders;
         }
 
         @Override

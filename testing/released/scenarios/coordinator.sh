@@ -3,7 +3,7 @@
 
 # Writes every kind of node and of claim, below the path /$1.
 write_coordinator() {
-  local p=/$1 holder waiter closed token
+  local p=/$1 holder waiter closed token owned
   ask BLOB PUT "$p/blob" first
   ask BLOB PUT "$p/blob" second TYPE text/plain IF VALUE first
   fails BLOB PUT "$p/blob" third IF MISSING
@@ -52,6 +52,11 @@ write_coordinator() {
   ask SESSION RENEW "$holder"
   ask KEY REFRESH "$p/expires" TTL 999999999
 
+  # An empty session of a user with limited key patterns, which no other such user may close.
+  ask ACL SETUSER "$1-owner" on nopass "~$p/*" +@all
+  ask ACL SETUSER "$1-other" on nopass "~$p/*" +@all
+  owned=$(reply_as "$1-owner" SESSION OPEN TTL 3600 LABEL owned)
+
   query LS "$p"
   query KEY GET "$p/blob"
   query KEY GET "$p/registered"
@@ -71,4 +76,9 @@ write_coordinator() {
   query LOCK ACQUIRE "$p/held" SESSION "$holder" REQUEST 1
   update LOCK RELEASE "$p/held" "$token"
   update LOCK GET "$p/held"
+  update AUTH "$1-other" any
+  update SESSION CLOSE "$owned"
+  update AUTH "$1-owner" any
+  update SESSION CLOSE "$owned"
+  update AUTH default any
 }

@@ -1,18 +1,21 @@
 # shellcheck shell=bash
 # Writes the test data of clusters with several groups. Sourced by testing/released/make, which defines the functions used here.
 
-# Creates the coordinator's namespace $1, drops another, and writes to the first namespace and to the default one.
+# Creates the coordinator's namespace $1, drops another, replaces a third, and writes to those that remain.
 write_namespaces() {
   local p=$1 session=6f1c2a34-5b7d-4e8f-9a0b-1c2d3e4f5a6b namespace
   ask CREATE-NAMESPACE "$p"
   ask CREATE-NAMESPACE dropped
   ask_in dropped BLOB PUT /blob gone
   ask DROP-NAMESPACE dropped
+  ask CREATE-NAMESPACE "$p-replaced"
+  ask_in "$p-replaced" BLOB PUT "/$p/lost" gone
+  ask RAFT GROUP RESTORE "$p-replaced" EMPTY REPLACE
   ask ACL SETUSER "$p" on nopass '~*' +@all "group=$p"
   ask_in "$p" SESSION OPEN TTL 3600 ID "$session"
   ask_in "$p" LOCK ACQUIRE /lock SESSION "$session" REQUEST 1
   ask_in before BLOB PUT "/$p/registered" address SESSION "$session"
-  for namespace in default before "$p"; do
+  for namespace in default before "$p" "$p-replaced"; do
     ask_in "$namespace" BLOB PUT "/$p/blob" "in-$namespace"
     query ENTER "$namespace"
     query KEY GET "/$p/blob"

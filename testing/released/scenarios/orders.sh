@@ -6,16 +6,6 @@ order_request() {
   echo "{\"customer\":\"$1\",${3:+\"note\":\"$3\",}\"items\":[{\"article\":\"pen\",\"count\":$2,\"price\":1.50}]}"
 }
 
-# logged_error PATTERN COMMAND…: sends a write that must fail, in a session. The session repeats the reply that the write got when it
-# was applied, so the test compares the error that the replay of the log produces.
-logged_error() {
-  local session
-  session=$(reply RAFT SESSION OPEN)
-  # shellcheck disable=SC2053 # $1 is a pattern.
-  [[ $(reply RAFT SESSION DO "$session" 1 1 "${@:2}" 2>&1) == $1 ]] || fail "did not fail with $1: ${*:2}"
-  query RAFT SESSION DO "$session" 1 1 "${@:2}"
-}
-
 # Writes what version 1 of the service has, for the customer $1.
 write_orders_1() {
   local number session
@@ -43,9 +33,28 @@ write_orders_2() {
 # Uses a method, a component and a constant of version 2 while version 1 is in use. These writes are logged, and refused when applied.
 write_orders_too_early() {
   fails CANCEL 1
-  logged_error 'ERR unknown command*' CANCEL 1
+  logged_error '*once all nodes are upgraded*' CANCEL 1
   logged_error '*invalid in version 1*' PLACE "$(order_request early 1 urgent)"
   logged_error '*invalid in version 1*' SHIP 1 COURIER
+}
+
+# Schedules timers whose texts begin with $1: two that run at once, of which one throws, one that is cancelled, one that is due when the
+# directory is opened, and one that is due in a hundred years.
+write_timers() {
+  ask REMINDLATER "$1-fails" 0
+  ask REMINDLATER "$1-fired" 0
+  until_true "the timers to run" has_reminder "$1-fired"
+  ask CANCELREMINDER "$(reply REMINDLATER "$1-cancelled" 86400)"
+  ask REMINDLATER "$1-due" 86400
+  update CANCELREMINDER "$(reply REMINDLATER "$1-pending" 3153600000)"
+}
+
+has_reminder() { [[ $(reply REMINDERS) == *"$1"* ]]; }
+
+# Due timers run before the next write, so the reminders are read after the updates. The last id shows that no id is used again.
+query_timers() {
+  update REMINDERS
+  update REMINDLATER later 86400
 }
 
 query_orders() {

@@ -34,6 +34,12 @@ class ReleasedBuildComparisonTest {
 
     @TestFactory
     @Tag("ci")
+    Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheFourthRelease() throws IOException {
+        return compareWith("2201fff6", CommandVersionGate.NODE_LIMITS_VERSION);
+    }
+
+    @TestFactory
+    @Tag("long")
     Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheThirdRelease() throws IOException {
         return compareWith("a2a012d4", CommandVersionGate.REDIS_7_4_VERSION);
     }
@@ -90,10 +96,11 @@ class ReleasedBuildComparisonTest {
             byte[] snapshot, Machine machine, LogEntry last, RandomGenerator random) throws IOException {
         Machine restored = new CloneMachine();
         restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
-        LogReplayer fromSnapshot = new LogReplayer(restored, CommandVersionGate.REDIS_7_4_VERSION);
-        LogReplayer fromLog = new LogReplayer(machine, CommandVersionGate.REDIS_7_4_VERSION);
+        int version = machine.versions().newest();
+        LogReplayer fromSnapshot = new LogReplayer(restored, version);
+        LogReplayer fromLog = new LogReplayer(machine, version);
         assertArrayEquals(snapshot, fromLog.snapshot());
-        List<LogEntry> log = log(random, CommandVersionGate.REDIS_7_4_VERSION);
+        List<LogEntry> log = log(random, version);
         for (LogEntry entry : log.stream().filter(LogEntry::isLogged).toList()) {
             long index = last.index() + entry.index();
             long nanos = last.nanos() + entry.nanos() - log.get(0).nanos() + 1;

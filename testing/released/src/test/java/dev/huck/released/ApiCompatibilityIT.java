@@ -33,10 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.NotFoundException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that programs written against a released API still compile, and still run without recompilation. */
+@Tag("ci")
 class ApiCompatibilityIT {
     /** A released module that exports packages. */
     record ReleasedModule(RecordedReleaseFiles release, Path jar, String module, Set<String> packages) {

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that every server still has its released commands and subcommands. */
+@Tag("ci")
 class CommandCompatibilityIT {
     /** The position of the subcommands in an element of the reply to COMMAND. */
     private static final int SUBCOMMANDS = 9;
@@ -27,7 +27,6 @@ class CommandCompatibilityIT {
         return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> release.files("commands").stream())
                 .map(RecordedReleaseFiles::baseName)
-                .filter(name -> !name.equals("kvdb"))
                 .distinct();
     }
 
@@ -50,13 +49,6 @@ class CommandCompatibilityIT {
                         () -> name + " had the arity " + released + " in " + release + ", and has " + current);
             }
         }
-    }
-
-    /** The first start of a launcher takes seconds, and no untagged test starts this one. */
-    @Test
-    @Tag("ci")
-    void kvdbCommandsAcceptTheirReleasedArities() throws Exception {
-        commandsAcceptTheirReleasedArities("kvdb");
     }
 
     private static void collect(List<?> commands, Map<String, Long> arities) {

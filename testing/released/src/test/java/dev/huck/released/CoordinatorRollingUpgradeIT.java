@@ -12,18 +12,26 @@ import dev.huck.harness.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Upgrades the nodes of a released coordinator one by one, while two sessions pass a lock back and forth. */
 @Tag("long")
 class CoordinatorRollingUpgradeIT {
+    static Stream<Arguments> clusters() {
+        return RecordedReleaseFiles.having("programs/coordination.jar").stream()
+                .flatMap(release -> Stream.of(Engine.values()).map(engine -> Arguments.of(release, engine)));
+    }
+
     @ParameterizedTest
-    @EnumSource(Engine.class)
-    void holdersWaitersAndTokensSurviveEachStep(Engine engine, @TempDir Path folder) throws Exception {
-        List<String> released = RecordedReleaseFiles.newest().coordinatorCommand(engine);
+    @MethodSource("clusters")
+    void holdersWaitersAndTokensSurviveEachStep(RecordedReleaseFiles release, Engine engine, @TempDir Path folder)
+            throws Exception {
+        List<String> released = release.coordinatorCommand(engine);
         try (ClusterProcesses cluster = engine.cluster(folder).launcher("coordinator")) {
             NodeProcess first =
                     cluster.prepare(cluster.options()).program(released).start();

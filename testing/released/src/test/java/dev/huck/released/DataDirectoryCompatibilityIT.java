@@ -1,15 +1,23 @@
 package dev.huck.released;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.testkit.cluster.Ports;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.CharBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,30 +29,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  * has no recorded replies, and {@link TypedServiceCompatibilityIT} checks the typed service.
  */
 class DataDirectoryCompatibilityIT {
-    /** The port on which {@code testing/released/make} ran its nodes. A Ratis member cannot change its address. */
-    private static final int RATIS_PORT = 7591;
-
+    /** A Ratis member cannot change its address, so this data needs the recorded port. */
     private static final String RATIS = "clone-ratis";
-    /** The directories that are checked one tier earlier than the other data of their release. */
-    private static final List<String> MAIN = List.of("clone-segment", "coordinator-segment");
 
     @TempDir
     Path folder;
 
-    static Stream<Arguments> mainOfNewest() {
-        return recordings((release, name) -> release.isNewest() && MAIN.contains(name));
+    static Stream<Arguments> ofNewest() {
+        return recordings((release, name) -> release.isNewest() && !name.equals(RATIS));
     }
 
-    static Stream<Arguments> otherOfNewestAndMainOfOlder() {
-        return recordings((release, name) -> release.isNewest() != MAIN.contains(name) && !name.equals(RATIS));
-    }
-
-    static Stream<Arguments> ratisAndOtherOfOlder() {
-        return recordings((release, name) -> name.equals(RATIS) || (!release.isNewest() && !MAIN.contains(name)));
-    }
-
-    static List<RecordedReleaseFiles> allReleases() {
-        return RecordedReleaseFiles.all();
+    static Stream<Arguments> ofRatisAndOfOlder() {
+        return recordings((release, name) -> !release.isNewest() || name.equals(RATIS));
     }
 
     /** Returns the release and the name of each {@code data/NAME.txt} that the filter accepts. */
@@ -57,29 +53,28 @@ class DataDirectoryCompatibilityIT {
     }
 
     @ParameterizedTest
-    @MethodSource("mainOfNewest")
-    void cloneAndCoordinatorOpenTheNewestReleasesDirectories(RecordedReleaseFiles release, String name)
-            throws Exception {
-        open(release, name);
-    }
-
-    @ParameterizedTest
-    @MethodSource("otherOfNewestAndMainOfOlder")
+    @MethodSource("ofNewest")
     @Tag("ci")
-    void programOpensReleasedData(RecordedReleaseFiles release, String name) throws Exception {
+    void programOpensDataOfTheNewestRelease(RecordedReleaseFiles release, String name) throws Exception {
         open(release, name);
     }
 
     @ParameterizedTest
-    @MethodSource("ratisAndOtherOfOlder")
+    @MethodSource("ofRatisAndOfOlder")
     @Tag("long")
     void programOpensDataOfRatisAndOfOlderReleases(RecordedReleaseFiles release, String name) throws Exception {
         open(release, name);
     }
 
-    @ParameterizedTest
-    @MethodSource("allReleases")
+    @Test
     @Tag("ci")
+    void programAndPlugInsOfTheNewestReleaseRunOnTheCurrentEngine() throws Exception {
+        releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles.newest());
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.huck.released.RecordedReleaseFiles#olderThanNewest")
+    @Tag("long")
     void releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
         try (NodeProcess node =
                 RecordedReplies.node(folder, Ports.free()).program(release.cloneCommandOnCurrentEngine())) {
@@ -95,19 +90,15 @@ class DataDirectoryCompatibilityIT {
 
     /** Opens or restores the named data with the launcher that the name begins with. */
     private void open(RecordedReleaseFiles release, String name) throws Exception {
-        NodeProcess node = RecordedReplies.node(folder, name.equals(RATIS) ? RATIS_PORT : Ports.free())
+        NodeProcess node = RecordedReplies.node(folder, name.equals(RATIS) ? RecordedReplies.PORT : Ports.free())
                 .launcher(name.substring(0, name.indexOf('-')));
         switch (name) {
             case "clone-backup" ->
                 node.withOption(
                         "--restore",
                         release.folder().resolve("data/clone-backup.bin").toString());
-            case "clone-archive" -> {
-                Path backups = folder.resolve("backups");
-                release.unpack(name, backups);
-                node.withOption("--restore", backups.toString())
-                        .withOption("--restore-before", release.property("restore-before"));
-            }
+            case "clone-archive" -> restore(release, name, "restore-before", node);
+            case "clone-shards-archive" -> restore(release, name, "restore-shards-before", node);
             default -> release.unpack(name, node.data());
         }
         if (name.equals(RATIS)) {
@@ -119,11 +110,44 @@ class DataDirectoryCompatibilityIT {
         compareReplies(release, name, node);
     }
 
+    private void restore(RecordedReleaseFiles release, String name, String pointProperty, NodeProcess node)
+            throws IOException {
+        Path backups = folder.resolve("backups");
+        release.unpack(name, backups);
+        node.withOption("--restore", backups.toString())
+                .withOption("--restore-before", release.property(pointProperty));
+    }
+
     private static void compareReplies(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
         try (node) {
             RecordedReplies.start(node);
             RecordedReplies.compare(release, name, node);
+            if (release.has("data/" + name + ".stream")) {
+                assertFollowerContinues(release, name, node);
+            }
             assertEquals(0, node.terminate(), node.stderr());
+        }
+    }
+
+    /** A follower of the release needs no new dump, and gets the bytes that the release would have sent. */
+    private static void assertFollowerContinues(RecordedReleaseFiles release, String name, NodeProcess node)
+            throws IOException {
+        String stream = Files.readString(release.folder().resolve("data/" + name + ".stream"), ISO_8859_1);
+        long next = Long.parseLong(release.property("follower-offset")) + 1;
+        try (Socket follower = new Socket(node.host(), node.port())) {
+            follower.setSoTimeout(20_000);
+            follower.getOutputStream()
+                    .write(("PSYNC " + release.property("follower-id") + " " + next + "\r\n").getBytes(ISO_8859_1));
+            BufferedReader in = new BufferedReader(new InputStreamReader(follower.getInputStream(), ISO_8859_1));
+            // Empty lines keep the connection alive.
+            String answer =
+                    in.lines().filter(line -> !line.isEmpty()).findFirst().orElseThrow();
+            assertTrue(answer.startsWith("+CONTINUE "), answer);
+            CharBuffer received = CharBuffer.allocate(stream.length());
+            while (received.hasRemaining()) {
+                assertTrue(in.read(received) > 0, "the stream ends early");
+            }
+            assertEquals(stream, received.flip().toString());
         }
     }
 }

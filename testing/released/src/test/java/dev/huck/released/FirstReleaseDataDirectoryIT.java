@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that the data directories of the first release open with their strings, their client session and their
  * members.
  */
-@Tag("ci")
+@Tag("long")
 class FirstReleaseDataDirectoryIT {
     @TempDir
     Path folder;

@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests commands that a release lacks, in a cluster in which some nodes still run that release. */
 @Tag("long")
@@ -99,11 +101,16 @@ class MixedVersionCommandsIT {
         }
     }
 
-    @Test
-    void scriptsKnowOnlyTheCommandsOfTheNewestReleaseUntilAllNodesAreUpdated() throws Exception {
+    static Stream<RecordedReleaseFiles> thirdAndLaterReleases() {
+        return RecordedReleaseFiles.all().stream().skip(2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("thirdAndLaterReleases")
+    void scriptsKnowOnlyTheCommandsOfAReleaseUntilAllNodesAreUpdated(RecordedReleaseFiles release) throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder, "--consistency", "low")) {
             NodeProcess old = cluster.prepare(cluster.options())
-                    .program(RecordedReleaseFiles.newest().cloneCommand())
+                    .program(release.cloneCommand())
                     .start();
             NodeProcess updated = cluster.add();
             cluster.awaitVoters(2);

@@ -17,9 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * released text.
  */
 class OptionsIT {
-    private static final String PEERS = "huck-bench_peers";
+    /** These programs need a build with {@code -Ppeers}. */
+    private static final List<String> WITH_PEERS = List.of("huck-bench_peers", "huck-bench_report");
 
     /** Matches an option in picocli's option list, or in a shell script's list of examples. */
     private static final Pattern OPTION =
@@ -44,12 +45,13 @@ class OptionsIT {
         return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> release.files("help").stream())
                 .map(RecordedReleaseFiles::baseName)
-                .filter(name -> !name.equals(PEERS) && !name.equals("kvdb"))
+                .filter(name -> !WITH_PEERS.contains(name))
                 .distinct();
     }
 
     @ParameterizedTest
     @MethodSource("programs")
+    @Tag("ci")
     void programKeepsReleasedOptionsAndRequiresNoNewOnes(String program) throws Exception {
         String current = currentHelp(program);
         for (RecordedReleaseFiles release : RecordedReleaseFiles.all()) {
@@ -66,18 +68,11 @@ class OptionsIT {
         }
     }
 
-    /** The first start of a launcher takes seconds, and no untagged test starts this one. */
-    @Test
-    @Tag("ci")
-    void kvdbKeepsReleasedOptions() throws Exception {
-        programKeepsReleasedOptionsAndRequiresNoNewOnes("kvdb");
-    }
-
-    /** Needs a build with {@code -Ppeers}. */
-    @Test
+    @ParameterizedTest
+    @FieldSource("WITH_PEERS")
     @Tag("long")
-    void peersBenchmarkKeepsReleasedOptions() throws Exception {
-        programKeepsReleasedOptionsAndRequiresNoNewOnes(PEERS);
+    void benchmarkOfOtherLibrariesKeepsReleasedOptions(String program) throws Exception {
+        programKeepsReleasedOptionsAndRequiresNoNewOnes(program);
     }
 
     private String currentHelp(String program) throws Exception {

@@ -33,6 +33,11 @@ record RecordedReleaseFiles(Path folder) {
                 .toList();
     }
 
+    /** Returns the releases that have a file, oldest first. */
+    static List<RecordedReleaseFiles> having(String file) {
+        return all().stream().filter(release -> release.has(file)).toList();
+    }
+
     static RecordedReleaseFiles first() {
         return all().get(0);
     }
@@ -41,8 +46,8 @@ record RecordedReleaseFiles(Path folder) {
         return all().get(all().size() - 1);
     }
 
-    boolean isNewest() {
-        return equals(newest());
+    static List<RecordedReleaseFiles> olderThanNewest() {
+        return all().subList(0, all().size() - 1);
     }
 
     /** Returns the class path of these tests, which has the jars of the current build. */
@@ -64,6 +69,10 @@ record RecordedReleaseFiles(Path folder) {
     static String baseName(Path file) {
         String name = file.getFileName().toString();
         return name.substring(0, name.lastIndexOf('.'));
+    }
+
+    boolean isNewest() {
+        return equals(newest());
     }
 
     String property(String name) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares a node's replies with those in a release's {@code data/NAME.txt}. */
 final class RecordedReplies {
+    /** The port on which {@code testing/released/make} ran its nodes. */
+    static final int PORT = 7591;
+
     private static final ObjectMapper JSON = new ObjectMapper();
     /** {@code redis-cli --json} prints this before the text of an error reply. */
     private static final String ERROR = "error:";
@@ -46,9 +49,11 @@ final class RecordedReplies {
         try (RespTestClient client = new RespTestClient(node.port())) {
             for (int i = 0; i < lines.size(); i += 2) {
                 Object[] command = lines.get(i).substring("> ".length()).split(" ");
+                // The node's new address replaces the recorded one in the configuration soon after the start.
+                String reply = format(client.call(command)).replace(node.address(), "127.0.0.1:" + PORT);
                 assertEquals(
                         withoutTimeLeft(normalize(lines.get(i + 1))),
-                        withoutTimeLeft(format(client.call(command))),
+                        withoutTimeLeft(reply),
                         release + " " + name + " " + lines.get(i));
             }
         }

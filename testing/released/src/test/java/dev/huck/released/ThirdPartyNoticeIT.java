@@ -12,10 +12,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The file NOTICE gives a licence for every library in the packages and in the container image. */
+@Tag("ci")
 class ThirdPartyNoticeIT {
     private static final Pattern ENTRY = Pattern.compile("(?m)^(\\S+)\\* +(\\S+\\.txt) ");
 

@@ -3,6 +3,7 @@ package dev.huck.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.huck.harness.Await;
 import dev.huck.harness.ClusterProcesses;
@@ -13,15 +14,19 @@ import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -37,54 +42,68 @@ class TypedServiceCompatibilityIT {
     Path folder;
 
     static List<RecordedReleaseFiles> releases() {
-        return RecordedReleaseFiles.all().stream()
-                .filter(release -> release.has("programs/orders-1.jar"))
-                .toList();
+        return RecordedReleaseFiles.having("programs/orders-1.jar");
+    }
+
+    static Stream<Arguments> clusters() {
+        return releases().stream().flatMap(release -> Stream.of(Engine.values())
+                .flatMap(engine -> Stream.of(Layout.ONE_GROUP, Layout.OWN_GROUP)
+                        .map(layout -> Arguments.of(release, layout, engine))));
+    }
+
+    @TestFactory
+    @Tag("ci")
+    Stream<DynamicTest> serviceOpensDataOfTheNewestRelease() {
+        return dataCases(RecordedReleaseFiles.newest());
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> serviceOpensDataOfOlderReleases() {
+        return releases().stream().filter(release -> !release.isNewest()).flatMap(this::dataCases);
+    }
+
+    private Stream<DynamicTest> dataCases(RecordedReleaseFiles release) {
+        return Stream.of(
+                dynamicTest(release + " orders-upgraded", () -> logOfAnUpgradeIsReplayedWithTheSameResults(release)),
+                dynamicTest(release + " orders-2", () -> snapshotWithAdditionsIsRestoredAndTheProxyWorks(release)),
+                dynamicTest(release + " orders-1", () -> directoryOfVersion1IsOpenedAndThenUpgraded(release)),
+                dynamicTest(release + " orders-archive", () -> archivedLogOfAnUpgradeIsRestored(release)));
     }
 
     /** The log has writes of both versions, writes that threw, and writes that were refused when they were applied. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void logOfAnUpgradeIsReplayedWithTheSameResults(RecordedReleaseFiles release) throws Exception {
-        try (NodeProcess node = node(onCurrentBuild(release, 2))) {
+    private void logOfAnUpgradeIsReplayedWithTheSameResults(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, "2"))) {
             open(release, "orders-upgraded", node);
             assertEquals(0, node.terminate(), node.stderr());
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("ci")
-    void snapshotWithAdditionsIsRestoredAndTheProxyWorks(RecordedReleaseFiles release) throws Exception {
-        try (NodeProcess node = node(onCurrentBuild(release, 2))) {
+    /** Half of the timers are in the snapshot. The recorded replies show that each due timer has run exactly once. */
+    private void snapshotWithAdditionsIsRestoredAndTheProxyWorks(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, "2"))) {
             open(release, "orders-2", node);
-            assertCustomerOutput(release, 2, node, RecordedReleaseFiles.currentClassPath());
+            assertCustomerOutput(release, "2", node, RecordedReleaseFiles.currentClassPath());
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("ci")
-    void directoryOfVersion1IsOpenedAndThenUpgraded(RecordedReleaseFiles release) throws Exception {
-        try (NodeProcess node = node(onCurrentBuild(release, 1))) {
+    private void directoryOfVersion1IsOpenedAndThenUpgraded(RecordedReleaseFiles release) throws Exception {
+        try (NodeProcess node = node(onCurrentBuild(release, "1"))) {
             open(release, "orders-1", node);
             Object history = node.ask("HISTORY");
             assertEquals(0, node.terminate(), node.stderr());
 
-            RecordedReplies.start(node.program(onCurrentBuild(release, 2)));
+            RecordedReplies.start(node.program(onCurrentBuild(release, "2")));
             Await.until("version 2", () -> Long.valueOf(2).equals(node.ask("ACTIVEVERSION")));
             assertEquals(history, node.ask("HISTORY"));
             assertEquals(1L, node.ask("CANCEL", 1));
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    @Tag("ci")
-    void archivedLogOfAnUpgradeIsRestored(RecordedReleaseFiles release) throws Exception {
-        Path backups = folder.resolve("backups");
+    private void archivedLogOfAnUpgradeIsRestored(RecordedReleaseFiles release) throws Exception {
+        Path backups = Files.createTempDirectory(folder, "backups");
         release.unpack("orders-archive", backups);
-        try (NodeProcess node = node(onCurrentBuild(release, 2)).withOption("--restore", backups.toString())) {
+        try (NodeProcess node = node(onCurrentBuild(release, "2")).withOption("--restore", backups.toString())) {
             RecordedReplies.start(node);
             RecordedReplies.compare(release, "orders-archive", node);
         }
@@ -95,12 +114,12 @@ class TypedServiceCompatibilityIT {
     @Tag("long")
     void releasedLibrariesAndClientRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
         List<Path> libraries = withJsonAndClientLibraries(release.classPathOnCurrentEngine());
-        try (NodeProcess node = node(command(release, 2, libraries, MAIN_CLASS))) {
+        try (NodeProcess node = node(command(release, "2", libraries, MAIN_CLASS))) {
             open(release, "orders-upgraded", node);
         }
-        try (NodeProcess node = node(onCurrentBuild(release, 1))) {
+        try (NodeProcess node = node(onCurrentBuild(release, "1"))) {
             open(release, "orders-1", node);
-            assertCustomerOutput(release, 1, node, withJsonAndClientLibraries(release.classPath()));
+            assertCustomerOutput(release, "1", node, withJsonAndClientLibraries(release.classPath()));
         }
     }
 
@@ -109,17 +128,17 @@ class TypedServiceCompatibilityIT {
      * is created while the builds are mixed. A typed service has no shards.
      */
     @ParameterizedTest
-    @CsvSource({"ONE_GROUP, HUCK", "OWN_GROUP, HUCK", "ONE_GROUP, RATIS", "OWN_GROUP, RATIS"})
+    @MethodSource("clusters")
     @Tag("long")
-    void nodesOfTheNewestReleaseAndTheCurrentBuildAgree(Layout layout, Engine engine) throws Exception {
+    void nodesOfAReleaseAndTheCurrentBuildAgree(RecordedReleaseFiles release, Layout layout, Engine engine)
+            throws Exception {
         // With low consistency, each node answers a read from the data that it has computed itself.
         try (ClusterProcesses cluster = layout.cluster(engine, folder, "--consistency", "low")) {
-            RecordedReleaseFiles release = RecordedReleaseFiles.newest();
             List<Path> libraries = release.withEngine(withJsonAndClientLibraries(release.classPath()), engine);
-            List<String> released = command(release, 1, libraries, MAIN_CLASS);
+            List<String> released = command(release, "1", libraries, MAIN_CLASS);
             List<Path> currentLibraries = new ArrayList<>(RecordedReleaseFiles.currentClassPath());
             currentLibraries.addAll(RecordedReleaseFiles.ratisLibraries());
-            List<String> current = command(release, 2, currentLibraries, MAIN_CLASS);
+            List<String> current = command(release, "2", currentLibraries, MAIN_CLASS);
             List<String> options = new ArrayList<>(ClusterProcesses.LONG_TIMEOUTS);
             options.addAll(cluster.options());
 
@@ -155,7 +174,7 @@ class TypedServiceCompatibilityIT {
                     NodeProcess leader = cluster.awaitLeader();
                     return leader == node || "OK".equals(leader.ask("RAFT", "TRANSFER", node.address()));
                 });
-                runCustomer(release, 1, node, RecordedReleaseFiles.currentClassPath());
+                runCustomer(release, "1", node, RecordedReleaseFiles.currentClassPath());
                 try (RespTestClient client = layout.connect(updated)) {
                     assertInstanceOf(Long.class, client.call("RESTOCK", "pen", 1));
                     assertInstanceOf(Long.class, client.call("PLACE", ORDER));
@@ -203,7 +222,8 @@ class TypedServiceCompatibilityIT {
     }
 
     private NodeProcess node(List<String> command) throws IOException {
-        return RecordedReplies.node(folder, Ports.free()).program(command);
+        return RecordedReplies.node(Files.createTempDirectory(folder, "node"), Ports.free())
+                .program(command);
     }
 
     private static void open(RecordedReleaseFiles release, String name, NodeProcess node) throws Exception {
@@ -212,16 +232,16 @@ class TypedServiceCompatibilityIT {
         RecordedReplies.compare(release, name, node);
     }
 
-    private void assertCustomerOutput(RecordedReleaseFiles release, int version, NodeProcess node, List<Path> libraries)
-            throws Exception {
+    private void assertCustomerOutput(
+            RecordedReleaseFiles release, String version, NodeProcess node, List<Path> libraries) throws Exception {
         assertEquals(
                 release.lines("data/orders-" + version + "-customer.txt"),
                 runCustomer(release, version, node, libraries));
     }
 
     /** Runs the service's client, and returns what it prints, without the log messages of its libraries. */
-    private List<String> runCustomer(RecordedReleaseFiles release, int version, NodeProcess node, List<Path> libraries)
-            throws Exception {
+    private List<String> runCustomer(
+            RecordedReleaseFiles release, String version, NodeProcess node, List<Path> libraries) throws Exception {
         List<String> command = new ArrayList<>(command(release, version, libraries, MAIN_CLASS + "$Customer"));
         command.add(node.address());
         ProgramResult result = ProgramResult.of(folder, command);
@@ -229,14 +249,15 @@ class TypedServiceCompatibilityIT {
         return result.out().lines().filter(line -> line.startsWith("result ")).toList();
     }
 
-    private static List<String> onCurrentBuild(RecordedReleaseFiles release, int version) {
-        return command(release, version, RecordedReleaseFiles.currentClassPath(), MAIN_CLASS);
+    /** Returns the command line that starts {@code programs/orders-VARIANT.jar}. */
+    static List<String> onCurrentBuild(RecordedReleaseFiles release, String variant) {
+        return command(release, variant, RecordedReleaseFiles.currentClassPath(), MAIN_CLASS);
     }
 
     private static List<String> command(
-            RecordedReleaseFiles release, int version, List<Path> libraries, String mainClass) {
+            RecordedReleaseFiles release, String variant, List<Path> libraries, String mainClass) {
         List<Path> jars = new ArrayList<>(libraries);
-        jars.add(release.folder().resolve("programs/orders-" + version + ".jar"));
+        jars.add(release.folder().resolve("programs/orders-" + variant + ".jar"));
         return RecordedReleaseFiles.javaCommand(jars, mainClass);
     }
 
