@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import dev.huck.raft.core.model.cluster.RejectionReason;
@@ -125,18 +124,18 @@ class GreyFailureTest {
         assertEquals(Role.FOLLOWER, first.runningRaft().role());
     }
 
-    /** At the assumed minimum of eight megabytes a second, a command of 100 MB takes twelve seconds. */
+    /** At the assumed minimum of eight megabytes a second, a command of 8 MB takes one second. */
     @Test
     void leaderGetsALongerDiskTimeoutWhileWritingALargeCommand() {
         first.slowDisk = true;
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
-        cluster.run(12_000);
+        cluster.proposeBytes(first, 8_000_000);
+        cluster.run(2_100);
         assertEquals(first.id, leader().id);
         first.write();
         cluster.run(1_000);
         assertEquals(first.id, leader().id);
-        first.step(new RaftEvent.Propose(2, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
-        cluster.run(12_500 + THREE_TIMEOUTS_MILLIS);
+        cluster.proposeBytes(first, 8_000_000);
+        cluster.run(1_000 + THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
 
@@ -150,10 +149,10 @@ class GreyFailureTest {
             sent[0] += large ? 1 : 0;
             return large;
         };
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
-        cluster.run(12_000);
+        cluster.proposeBytes(first, 8_000_000);
+        cluster.run(1_250);
         assertEquals(2, sent[0]);
-        cluster.run(1_500);
+        cluster.run(200);
         assertEquals(4, sent[0]);
     }
 
@@ -161,11 +160,11 @@ class GreyFailureTest {
     @Test
     void followersWaitLongerForTheLeaderWhileALargeCommandIsUnapplied() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
+        cluster.proposeBytes(first, 56_000_000); // The grace period is 875 ms.
         cluster.run(100);
         long term = first.runningRaft().term();
         pause(first);
-        cluster.run(2_000);
+        cluster.run(1_300);
         resume(first);
         cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
@@ -177,10 +176,10 @@ class GreyFailureTest {
 
     @Test
     void electionTimeoutIsNormalAgainOnceTheLargeCommandIsApplied() {
-        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1, null));
+        cluster.proposeBytes(first, 56_000_000); // The grace period is 875 ms.
         cluster.run(THREE_TIMEOUTS_MILLIS);
         pause(first);
-        cluster.run(1_500);
+        cluster.run(1_300);
         assertNotEquals(first.id, leader().id);
     }
 

@@ -418,8 +418,8 @@ class LogReplicatorTest {
         long lagging = leader.id == 1 ? 2 : 1;
         cluster.cutOff.add(lagging);
         cluster.run(2000); // Run until the leader counts the node as unresponsive.
-        for (int i = 0; i < 2000; i++) {
-            cluster.propose(leader, "x" + i);
+        for (int i = 0; i < 30; i++) {
+            cluster.proposeBytes(leader, 4000);
             cluster.deliverAll();
         }
         leader.step(new RaftEvent.SnapshotSaved(leader.runningRaft().last()));

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
@@ -20,6 +21,7 @@ import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ final class ScriptedRaftCluster {
 
     /** The duration of a leader lease: 0.9 times the minimum election timeout. */
     static final long LEASE = 540 * MILLIS;
+
+    /** What an entry costs in addition to its payload. */
+    static final int ENTRY_OVERHEAD_BYTES = new LogEntry(1, 1, new byte[0]).cost();
 
     final TreeMap<Long, ScriptedNode> hosts = new TreeMap<>();
     final ArrayDeque<RaftMessage> network = new ArrayDeque<>();
@@ -68,6 +73,8 @@ final class ScriptedRaftCluster {
         boolean slowDisk;
         /** Whether the state machine accepts entries but never applies them. */
         boolean stuckMachine;
+        /** Whether reads from the log store are only recorded, for the test to answer. */
+        boolean slowReads;
 
         DataLossCause loss = DataLossCause.NONE;
         private boolean ending;
@@ -164,7 +171,7 @@ final class ScriptedRaftCluster {
                         step(new RaftEvent.Applied(
                                 apply.entries().get(apply.entries().size() - 1).index()));
                     }
-                } else if (effect instanceof RaftEffect.ReadEntries read) {
+                } else if (effect instanceof RaftEffect.ReadEntries read && !slowReads) {
                     step(new RaftEvent.EntriesRead(
                             read.token(),
                             disk.stream().filter(e -> e.index() >= read.from()).toList()));
@@ -360,6 +367,13 @@ final class ScriptedRaftCluster {
 
     void propose(ScriptedNode host, String name) {
         host.step(new RaftEvent.Propose(++batches, List.of(Command.of(name)), now, 7, null));
+    }
+
+    /** Proposes the command "x" in an entry that is padded to exactly this {@link LogEntry#cost}. */
+    void proposeBytes(ScriptedNode host, int cost) {
+        List<Command> commands = List.of(Command.of("x"));
+        byte[] payload = Arrays.copyOf(LogEntryCodec.commands(0, 0, commands), cost - ENTRY_OVERHEAD_BYTES);
+        host.step(new RaftEvent.Propose(++batches, commands, now, 7, payload));
     }
 
     /**

@@ -23,8 +23,8 @@ class SnapshotCatchUpTest {
 
     @BeforeEach
     void leaveOneBehind() {
-        // A snapshot every 2000 entries, as saveSnapshot takes them.
-        cluster.limits = cluster.limits.with(1 << 20, 2000 * 60, 0);
+        // A snapshot every 30 entries, as saveSnapshot takes them.
+        cluster.limits = cluster.limits.with(1 << 20, 30 * 4000, 0);
         cluster.start();
         leader = cluster.elect();
         behind = cluster.host(leader.id == 1 ? 2 : 1);
@@ -36,8 +36,8 @@ class SnapshotCatchUpTest {
     }
 
     private LogPosition saveSnapshot() {
-        for (int i = 0; i < 2000; i++) {
-            cluster.propose(leader, "x" + i);
+        for (int i = 0; i < 30; i++) {
+            cluster.proposeBytes(leader, 4000);
             cluster.deliverAll();
         }
         leader.snapshot = leader.runningRaft().last();
@@ -94,7 +94,7 @@ class SnapshotCatchUpTest {
         // up.
         cluster.drop = message -> message instanceof RaftMessage.Append append
                 && append.to() == behind.id
-                && append.previous().index() > sent.index() + 50;
+                && append.previous().index() > sent.index() + 5;
         endTransfer();
         cluster.run(500);
         assertTrue(behind.runningRaft().last().index()
@@ -116,8 +116,8 @@ class SnapshotCatchUpTest {
     void peerThatRespondsButStoresNothingDoesNotBlockCompactionForever() {
         beginTransfer();
         int answers = reads().size();
-        for (int i = 0; i < 1300; i++) {
-            cluster.run(100); // The peer responds before the leader would restart the transfer.
+        for (int i = 0; i < 520; i++) {
+            cluster.run(250); // The peer responds before the leader would restart the transfer.
             behind.step(new RaftEvent.SnapshotChunkStored(
                     sent,
                     i % 2 == 0 ? 3 : 0,
@@ -126,7 +126,7 @@ class SnapshotCatchUpTest {
             cluster.deliverAll();
             chunk(1000);
         }
-        assertTrue(reads().size() > answers + 1000, "its answers were not heard");
+        assertTrue(reads().size() > answers + 400, "its answers were not heard");
         saveSnapshot();
         saveSnapshot();
         assertTrue(

@@ -30,8 +30,8 @@ class StaleAppendTest {
             return false;
         };
         ScriptedNode leader = cluster.elect();
-        for (int i = 0; i < 2_000; i++) {
-            cluster.propose(leader, "x" + i);
+        for (int i = 0; i < 60; i++) {
+            cluster.proposeBytes(leader, 1400);
             cluster.deliverAll();
         }
         cluster.run(300);
@@ -60,8 +60,8 @@ class StaleAppendTest {
         cluster.deliverAll();
         cluster.run(1_000);
         for (ScriptedNode host : cluster.hosts.values()) {
-            assertEquals(2_002, host.commands().size());
-            assertEquals("after", host.commands().get(2_001));
+            assertEquals(62, host.commands().size());
+            assertEquals("after", host.commands().get(61));
         }
     }
 
@@ -105,6 +105,6 @@ class StaleAppendTest {
         cluster.propose(leader, "after");
         cluster.run(1_000);
         assertEquals(Role.LEADER, leader.runningRaft().role());
-        assertEquals(2_002, leader.commands().size());
+        assertEquals(62, leader.commands().size());
     }
 }
