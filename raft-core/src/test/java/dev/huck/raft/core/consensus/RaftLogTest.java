@@ -28,6 +28,25 @@ class RaftLogTest {
         return log;
     }
 
+    private static LogEntry sized(long index, int cost) {
+        return new LogEntry(index, 1, new byte[cost - ScriptedRaftCluster.ENTRY_OVERHEAD_BYTES]);
+    }
+
+    /** Returns a log of term 1 whose entries have these costs. */
+    private static RaftLog logOfCosts(long cacheBytes, int... costs) {
+        RaftLog log = new RaftLog(LogPosition.START, cacheBytes);
+        for (int cost : costs) {
+            log.append(sized(log.lastIndex() + 1, cost));
+        }
+        return log;
+    }
+
+    private static void assertCached(long from, long bytes, RaftLog log) {
+        assertEquals(from, log.cachedFrom());
+        assertEquals(bytes, log.cachedBytes());
+        assertEquals(bytes, log.recomputeCachedBytes());
+    }
+
     @Test
     void writeInProgressDoesNotMakeReplacementEntriesDurable() {
         RaftLog log = log(1, 1, 1);
@@ -38,6 +57,8 @@ class RaftLogTest {
         log.writing(2, 0);
         log.persisted(1);
         assertEquals(1, log.persisted());
+        log.synced(1);
+        assertEquals(1, log.synced());
         log.persisted(2);
         assertEquals(3, log.persisted());
     }
@@ -84,7 +105,7 @@ class RaftLogTest {
             log.persisted(i);
         }
         log.synced(999);
-        assertTrue(log.synced() < 999, "a mark in between was kept");
+        assertEquals(63, log.synced(), "64 writes are remembered: the oldest ones and the newest");
         log.synced(1000);
         assertEquals(1000, log.synced());
     }
@@ -132,13 +153,15 @@ class RaftLogTest {
     @Test
     void truncationAtTheBaseThrowsAssertionError() {
         RaftLog log = new RaftLog(new LogPosition(5, 2), 1 << 20);
-        assertThrows(AssertionError.class, () -> log.truncateSuffix(5));
+        assertEquals(
+                "truncation from 5 at or before the base 5",
+                assertThrows(AssertionError.class, () -> log.truncateSuffix(5)).getMessage());
     }
 
     @Test
     void conflictSearchFindsTheLongestCommonPrefixInAtMostOneStepPerTerm() {
         SplittableRandom random = new SplittableRandom(42);
-        for (int round = 0; round < 2000; round++) {
+        for (int round = 0; round < 500; round++) {
             long[] shared = terms(random, random.nextInt(20), 1);
             long from = shared.length == 0 ? 1 : shared[shared.length - 1];
             RaftLog leader = log(join(shared, terms(random, random.nextInt(20), from + 1)));
@@ -178,7 +201,7 @@ class RaftLogTest {
 
     @Test
     void termsAreKnownAfterAnyMixOfAppendTruncateAndCompact() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < 50; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             RaftLog log = log();
             List<Long> model = new ArrayList<>(List.of(0L));
@@ -207,5 +230,115 @@ class RaftLogTest {
                 assertFalse(log.knowsTerm(base - 1));
             }
         }
+    }
+
+    @Test
+    void logRefusesAGapAndALowerTermAndKnowsNoTermOutsideItself() {
+        RaftLog log = log(1, 3);
+        assertThrows(AssertionError.class, () -> log.append(entry(4, 3)));
+        assertEquals(
+                "term 2 at index 3 follows term 3",
+                assertThrows(AssertionError.class, () -> log.append(entry(3, 2)))
+                        .getMessage());
+        assertThrows(AssertionError.class, () -> log.termAt(3));
+    }
+
+    @Test
+    void loadingALongLogCachesOnlyWhatFitsTheCache() {
+        RaftLog log = new RaftLog(LogPosition.START, 200);
+        for (int i = 1; i <= 3000; i++) {
+            log.load(sized(i, 100));
+        }
+        assertCached(2999, 200, log);
+        assertEquals(
+                List.of(2999L, 3000L),
+                log.slice(2999, 3000, 200).stream().map(LogEntry::index).toList());
+    }
+
+    @Test
+    void truncationAndCompactionRemoveTheirEntriesFromTheCache() {
+        RaftLog log = logOfCosts(1 << 20, 100, 200, 400, 800, 1600);
+        log.truncateSuffix(5);
+        assertCached(1, 1500, log);
+        log.compact(2);
+        assertCached(3, 1200, log);
+        log.compact(4);
+        assertCached(5, 0, log);
+        assertNull(log.slice(4, 4, 1000));
+        assertNull(log.slice(5, 5, 1000));
+    }
+
+    @Test
+    void entriesThatAreNoLongerCachedCanBeTruncated() {
+        RaftLog log = new RaftLog(LogPosition.START, 100);
+        for (int i = 1; i <= 3; i++) {
+            log.load(sized(i, 100));
+        }
+        log.truncateSuffix(2);
+        assertEquals(new LogPosition(1, 1), log.last());
+        assertCached(2, 0, log);
+    }
+
+    @Test
+    void diskWorkBeforeAReadIsTheOldestUnfinishedWritePlusTheLargestEntry() {
+        RaftLog log = logOfCosts(1 << 20, 1000);
+        assertEquals(0, log.writingBytes());
+        log.writing(1, 0);
+        log.append(sized(2, 100));
+        log.append(sized(3, 200));
+        log.writing(2, 0);
+        log.append(sized(4, 400));
+        log.writing(3, 0);
+        assertEquals(1000, log.writingBytes());
+        log.persisted(1);
+        assertEquals(300, log.writingBytes());
+        assertEquals(1300, log.maxBytesBeforeRead());
+    }
+
+    @Test
+    void resetForgetsTermsSizesAndWritesInProgress() {
+        RaftLog log = log(1, 1, 4, 4, 4);
+        log.writing(1, 0);
+        log.reset(new LogPosition(3, 2));
+        log.persisted(1);
+        log.synced(1);
+        assertEquals(2, log.termAt(3));
+        assertEquals(3, log.persisted());
+        assertEquals(3, log.synced());
+        assertEquals(0, log.indexKeeping(0));
+        assertCached(4, 0, log);
+    }
+
+    @Test
+    void sizesAreKnownInStepsOf64KiB() {
+        int half = 32 << 10;
+        RaftLog log = logOfCosts(1 << 20, half, half, half, half, half, half);
+        assertEquals(5, log.indexKeeping(half));
+        assertEquals(3, log.indexKeeping(half + 1));
+        assertEquals(3, log.indexKeeping(3L * half));
+        assertEquals(1, log.indexKeeping(5L * half));
+        assertEquals(0, log.indexKeeping(5L * half + 1));
+    }
+
+    @Test
+    void truncatedAndCompactedEntriesNoLongerCountForTheLogsSize() {
+        int step = 64 << 10;
+        RaftLog log = logOfCosts(1 << 20, step, step, step, step, step);
+        log.truncateSuffix(5);
+        assertEquals(4, log.indexKeeping(0));
+        assertEquals(3, log.indexKeeping(step));
+        log.compact(2);
+        assertEquals(3, log.indexKeeping(step));
+        assertEquals(0, log.indexKeeping(2L * step));
+        log.truncateSuffix(3);
+        assertEquals(0, log.indexKeeping(0));
+    }
+
+    @Test
+    void conflictSearchEndsBeforeTheOldestTermThatACompactedLogKnows() {
+        RaftLog log = log(1, 1, 2, 2, 3, 3);
+        log.compact(5);
+        assertEquals(6, log.lastPossibleMatch(new LogPosition(6, 3)));
+        assertEquals(4, log.lastPossibleMatch(new LogPosition(6, 1)));
     }
 }

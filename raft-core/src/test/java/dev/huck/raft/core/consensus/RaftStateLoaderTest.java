@@ -1,6 +1,7 @@
 package dev.huck.raft.core.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.raft.api.spi.LogEntry;
@@ -9,8 +10,12 @@ import dev.huck.raft.core.consensus.RaftStateLoader.LogStartupAction;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a starting node does with each combination of log and snapshot that a crash can leave. */
@@ -63,5 +68,31 @@ class RaftStateLoaderTest {
                 1, new HardState(2, 0), START, Configuration.EMPTY, 0, START, ConsensusLimits.DEFAULT);
         initial.load(new LogEntry(1, 3, LogEntryCodec.noop(0)));
         assertThrows(AssertionError.class, () -> initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), 0));
+    }
+
+    @Test
+    void logThatEndsAtTheSnapshotIsUsed() {
+        assertEquals(LogStartupAction.USE, RaftStateLoader.decide(at(3, 1), at(5, 2), 2, at(5, 2)));
+    }
+
+    @Test
+    void configurationEntriesThatTheSnapshotCoversAreNotLoadedAgain() {
+        Configuration before = configuration(1, 2, 3);
+        Configuration covered = configuration(2, 2);
+        RaftStateLoader initial =
+                new RaftStateLoader(3, new HardState(1, 0), at(2, 1), covered, 0, START, ConsensusLimits.DEFAULT);
+        initial.load(new LogEntry(1, 1, LogEntryCodec.configuration(0, before)));
+        initial.load(new LogEntry(2, 1, LogEntryCodec.configuration(0, covered)));
+        assertSame(
+                covered,
+                initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), 0)
+                        .configuration());
+    }
+
+    private static Configuration configuration(long index, long... voters) {
+        List<Member> members = LongStream.of(voters)
+                .mapToObj(id -> ScriptedRaftCluster.member(id, VotingStatus.VOTER))
+                .toList();
+        return new Configuration(index, members, ScriptedRaftCluster.SETTINGS);
     }
 }
