@@ -1,6 +1,7 @@
 package dev.huck.raft.core.testing;
 
 import dev.huck.raft.core.platform.env.Disk;
+import java.io.File;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +11,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /** A disk in memory, which several nodes of a test can use one after the other. Each file has one writer at a time. */
 public final class MemoryDisk implements Disk {
     private final Map<String, byte[]> files = new ConcurrentSkipListMap<>();
+
+    /** A write beyond this offset fails, as on a full disk. */
+    public volatile long maxFileBytes = Long.MAX_VALUE;
 
     @Override
     public List<String> list(String folder) {
@@ -76,7 +80,10 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void write(long position, byte[] bytes, int offset, int length) {
+        public void write(long position, byte[] bytes, int offset, int length) throws IOException {
+            if (position + length > maxFileBytes) {
+                throw new IOException("No space left on device");
+            }
             byte[] grown = Arrays.copyOf(bytes(), (int) Math.max(bytes().length, position + length));
             System.arraycopy(bytes, offset, grown, (int) position, length);
             files.put(name, grown);

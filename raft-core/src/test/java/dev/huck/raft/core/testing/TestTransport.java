@@ -4,13 +4,20 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.replica.wire.MalformedFrameException;
+import dev.huck.raft.core.replica.wire.PeerCodec;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A transport that passes each frame to the test at once, with its destination address. */
 public final class TestTransport implements Transport {
     private final BiConsumer<String, byte[]> sent;
+    private @Nullable Lane lastLane;
 
     /** Creates a transport that drops every frame. */
     public TestTransport() {
@@ -19,6 +26,27 @@ public final class TestTransport implements Transport {
 
     public TestTransport(BiConsumer<String, byte[]> sent) {
         this.sent = sent;
+    }
+
+    /** Returns a transport that passes on the message of each frame. */
+    public static TestTransport decoding(BiConsumer<String, PeerMessage> sent) {
+        return new TestTransport((address, frame) -> {
+            try {
+                sent.accept(address, PeerCodec.decode(frame).message());
+            } catch (MalformedFrameException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    public @Nullable Lane lastLane() {
+        return lastLane;
+    }
+
+    /** Resolves a name in the domain {@code invalid} to nothing, and any other name to itself. */
+    @Override
+    public CompletionStage<List<String>> places(String address) {
+        return CompletableFuture.completedFuture(address.contains(".invalid:") ? List.of() : List.of(address));
     }
 
     @Override
@@ -31,6 +59,7 @@ public final class TestTransport implements Transport {
 
     @Override
     public void send(String address, Lane lane, byte[] frame) {
+        lastLane = lane;
         sent.accept(address, frame);
     }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiscoveredPeersTest {
     private static final Member SELF = member(1, "a", SupportedVersions.CURRENT);
@@ -87,5 +89,53 @@ class DiscoveredPeersTest {
         discovered.removeExpired(TimeUnit.SECONDS.toNanos(6));
         assertEquals(List.of(), discovered.allAddresses());
         assertEquals(Set.of(), discovered.gossipedAddresses());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5, 2, 2", "1, 2, 2, 2", "3, 4, 3, 3", "3, 4, 1, 1"})
+    void rangeOfVersionsThatLiesAboveOrBelowThisNodesPreventsBootstrap(
+            int protocolMin, int protocolMax, int machineMin, int machineMax) {
+        DiscoveredPeers narrow = new DiscoveredPeers(member(1, "a", new SupportedVersions(3, 4, 2, 2)), 3);
+        Member other = member(2, "b", new SupportedVersions(protocolMin, protocolMax, machineMin, machineMax));
+        narrow.add(2, peer(other));
+        assertEquals(
+                "b at b:7481 runs a build that does not understand this one: start all with the same",
+                narrow.obstacle());
+    }
+
+    private static DiscoveredPeer peer(Member other) {
+        return new DiscoveredPeer(
+                other.address(), false, new BootstrapAnnouncement(false, "", 3, other, 0, List.of()), 0);
+    }
+
+    @Test
+    void nodeLimitedToAProtocolWithoutIntroductionsCannotBootstrap() {
+        String obstacle =
+                String.valueOf(new DiscoveredPeers(member(1, "a", new SupportedVersions(1, 2, 1, 1)), 3).obstacle());
+        assertTrue(obstacle.startsWith("this node is limited to version 2"), obstacle);
+    }
+
+    @Test
+    void nodeThatAdvertisesThisNodesAddressPreventsBootstrap() {
+        discover(new Member(2, "b", "a:7481", VotingStatus.JOINING, SupportedVersions.CURRENT), 3);
+        assertObstacle("another node says that it is at a:7481 too");
+    }
+
+    @Test
+    void nodeWithoutAnIdOfItsOwnIsNamedByItsAddress() {
+        assertEquals(
+                "b:7481",
+                peer(new Member(2, "b:7481", "b:7481", VotingStatus.JOINING, SupportedVersions.CURRENT))
+                        .toString());
+        assertEquals("b:7481", new DiscoveredPeer("b:7481", true, null, 0).toString());
+    }
+
+    @Test
+    void atMost256NodesAreKept() {
+        for (long store = 2; store <= 258; store++) {
+            discover(member(store, "n" + store, SupportedVersions.CURRENT), 3);
+        }
+        assertEquals(256, discovered.candidates().size());
+        assertNull(discovered.get(258));
     }
 }

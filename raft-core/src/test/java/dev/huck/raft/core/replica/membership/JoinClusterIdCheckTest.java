@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.RecordedLog;
 import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests a node that already has a cluster and is started with {@code --join}, naming the same or another cluster. The
@@ -31,6 +33,9 @@ import org.junit.jupiter.api.Test;
 class JoinClusterIdCheckTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long CALL_ID = 4711;
+
+    @RegisterExtension
+    final RecordedLog log = new RecordedLog();
 
     private final ManualEventThread thread = new ManualEventThread();
     private final List<String> asked = new ArrayList<>();
@@ -126,5 +131,22 @@ class JoinClusterIdCheckTest {
         assertEquals(List.of(), asked);
         answer(check, CALL_ID, 5, 2);
         assertEquals(List.of(), failures, "an answer after the timeout must not stop the node");
+    }
+
+    @Test
+    void silenceAtTheJoinAddressIsLoggedOnceTheTimeoutExpires() {
+        startCheck("other:1", 9);
+        pass(28);
+        assertEquals(0, log.count("no node has answered"));
+        pass(60);
+        assertEquals(1, log.count("no node has answered at other:1"));
+        assertEquals(List.of(), failures);
+    }
+
+    @Test
+    void nodeThatReachesOnlyItselfDoesNotLogThatNobodyAnswered() {
+        answer(startCheck("all:1", 9), CALL_ID, 9, 1);
+        pass(60);
+        assertEquals(0, log.count("no node has answered"));
     }
 }

@@ -131,4 +131,17 @@ class LeadershipTransfersTest {
         LeadershipTransfers transfers = of(core.leader(VotingStatus.VOTER));
         assertEquals("ERR there is no other voter to transfer leadership to", failure(begin(transfers, "")));
     }
+
+    @Test
+    void transferToAnyVoterCompletesAtOnceOnAFollowerAndWaitsOnTheLeader() {
+        CompletableFuture<Void> onFollower = new CompletableFuture<>();
+        of(core.started(VotingStatus.VOTER, VotingStatus.VOTER)).begin(onFollower);
+        assertTrue(onFollower.isDone() && !onFollower.isCompletedExceptionally());
+        assertEquals(List.of(), asked);
+
+        CompletableFuture<Void> onLeader = new CompletableFuture<>();
+        of(core.leader(VotingStatus.VOTER, VotingStatus.VOTER)).begin(onLeader);
+        assertFalse(onLeader.isDone());
+        assertEquals(List.of(new RaftEvent.TransferLeadership(0)), asked);
+    }
 }

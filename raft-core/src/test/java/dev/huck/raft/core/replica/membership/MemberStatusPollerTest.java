@@ -10,6 +10,8 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
+import dev.huck.raft.core.model.message.MemberStatusMessage.StatusRequest;
+import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -24,6 +26,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Store 1 requests status reports in a cluster of stores 1 and 2. */
 class MemberStatusPollerTest {
@@ -31,11 +35,15 @@ class MemberStatusPollerTest {
 
     private final ManualEventThread thread = new ManualEventThread();
     private final List<String> asked = new ArrayList<>();
+    private final List<PeerMessage> sent = new ArrayList<>();
     private final PeerMessenger peers = new PeerMessenger(
             1,
             new DataDirectoryIncarnation(1, 1),
             "host:1",
-            new TestTransport((address, frame) -> asked.add(address)),
+            TestTransport.decoding((address, message) -> {
+                asked.add(address);
+                sent.add(message);
+            }),
             1,
             new NodeMetrics());
     private final MemberStatusPoller poller = new MemberStatusPoller(thread, peers, 1, () -> METRICS, 0);
@@ -67,7 +75,8 @@ class MemberStatusPollerTest {
         assertEquals(List.of("host:2"), asked);
         poller.onAnswer(new StatusReply(1, 3, Role.LEADER, Map.of()), "host:2", true);
         poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of()), "host:2", false);
-        assertFalse(report.isDone(), "another store's answer, or another cluster's, was taken");
+        poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of()), "copy:2", true);
+        assertFalse(report.isDone(), "an answer of another store, cluster or address was taken");
         poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of("term", 7L)), "host:2", true);
         assertEquals(Optional.of(new MemberReport(Role.LEADER, Map.of("term", 7L))), report.join());
     }
@@ -83,5 +92,31 @@ class MemberStatusPollerTest {
     void reportRequestForNonMemberFailsWithoutSendingAMessage() {
         assertThrows(CompletionException.class, () -> ask("host:3").join());
         assertEquals(List.of(), asked);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void metricsAreRequestedOnlyIfEveryMemberUnderstandsTheRequest(int protocol, boolean detailed) {
+        Member other = configuration.members().get(1).at("host:2", new Member.SupportedVersions(1, protocol, 1, 1));
+        poller.requestReport("host:2", configuration.with(other), Role.FOLLOWER, new CompletableFuture<>());
+        assertEquals(List.of(new StatusRequest(1, detailed)), sent);
+    }
+
+    @Test
+    void answerContainsTheMetricsOnlyIfTheyWereRequested() {
+        poller.onQuestion(new StatusRequest(7, false), "host:2", Role.LEADER);
+        poller.onQuestion(new StatusRequest(8, true), "host:2", Role.LEADER);
+        assertEquals(
+                List.of(new StatusReply(7, 1, Role.LEADER, Map.of()), new StatusReply(8, 1, Role.LEADER, METRICS)),
+                sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, Leader", "3, true, Invalid", "2, false, Invalid"})
+    void pollMarksAnotherStoreOrClusterAtAMembersAddressAsInvalid(long store, boolean sameCluster, String state) {
+        CompletableFuture<List<Map.Entry<String, String>>> states = new CompletableFuture<>();
+        poller.pollAll(configuration, Role.FOLLOWER, states);
+        poller.onAnswer(new StatusReply(1, store, Role.LEADER, Map.of()), "host:2", sameCluster);
+        assertEquals(List.of(Map.entry("host:1", "Follower"), Map.entry("host:2", state)), states.getNow(List.of()));
     }
 }

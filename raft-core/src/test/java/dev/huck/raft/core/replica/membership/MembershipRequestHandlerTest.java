@@ -1,11 +1,16 @@
 package dev.huck.raft.core.replica.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
@@ -13,7 +18,9 @@ import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.MembershipChangePlan;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
+import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.PeerMessage;
@@ -23,8 +30,6 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import dev.huck.raft.core.replica.wire.MalformedFrameException;
-import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
@@ -33,36 +38,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests how a member handles join requests and address announcements. */
+/** Tests how a member handles join requests, address announcements and the changes of operators. */
 class MembershipRequestHandlerTest {
+    private static final long TIMEOUT = TimeUnit.SECONDS.toNanos(30);
+    private static final ProgramSummary PROGRAM = new ProgramSummary("counter", List.of("inc"));
+
     /** The last message sent to each address. */
     private final Map<String, PeerMessage> sent = new LinkedHashMap<>();
 
+    private final ManualEventThread thread = new ManualEventThread();
     private boolean hasGroups;
     private final List<RaftEvent> proposed = new ArrayList<>();
     private final PeerMessenger peers = new PeerMessenger(
-            1, new DataDirectoryIncarnation(1, 1), "host:1", new TestTransport(this::sent), 1, new NodeMetrics());
+            1, new DataDirectoryIncarnation(1, 1), "host:1", TestTransport.decoding(sent::put), 1, new NodeMetrics());
     private final Configuration two =
             new Configuration(1, List.of(member(1), member(2)), Configuration.Settings.DEFAULT);
     private final MembershipRequestHandler handler = new MembershipRequestHandler(
             peers,
             member(1),
             this.proposed::add,
-            new BatchExecutor(new ManualEventThread(), turn -> {}),
+            new BatchExecutor(thread, thread::execute),
             store -> false,
             () -> hasGroups,
-            ProgramSummary.UNKNOWN);
-
-    private void sent(String address, byte[] frame) {
-        try {
-            sent.put(address, PeerCodec.decode(frame).message());
-        } catch (MalformedFrameException e) {
-            throw new AssertionError(e);
-        }
-    }
+            PROGRAM);
 
     private Member.VotingStatus admitted(int voters, Member newcomer) {
         List<Member> members =
@@ -146,7 +155,7 @@ class MembershipRequestHandlerTest {
                         new JoinRequest(request.member(), false, request.readmit(), before),
                         1,
                         viewWithLeader(1, later));
-                assertEquals(Map.of("host:9", new ConfirmJoin(store, new LogPosition(7, 4))), sent);
+                assertEquals(Map.of("host:9", new ConfirmJoin(store, new LogPosition(7, 4), PROGRAM.encode())), sent);
                 assertEquals(List.of(), proposed);
             }
             handler.onJoinRequest(
@@ -251,5 +260,201 @@ class MembershipRequestHandlerTest {
         String error = "ERR the configuration keeps this node's old address while it lists member n3 at host:3:"
                 + " start n3 at another address, or remove it if it is lost";
         assertEquals(new JoinReply(2, false, error), sent.get("host:3"));
+    }
+
+    @Test
+    void programIsNotNamedToANodeWhoseProtocolCannotExpressIt() {
+        Member released = joining(9).at("host:9", new Member.SupportedVersions(1, 4, 1, 1));
+        handler.onJoinRequest(new JoinRequest(released, false, false), 0, viewWithLeader(1));
+        assertEquals(Map.of("host:9", new ConfirmJoin(9, new LogPosition(1, 4), "")), sent);
+    }
+
+    /** Passes a confirmed join request to the leader of members 1 and 2. */
+    private void join(Member newcomer, boolean readmit) {
+        handler.onJoinRequest(new JoinRequest(newcomer, false, readmit, new LogPosition(1, 4)), 0, viewWithLeader(1));
+    }
+
+    private static Member joining(long store, String id, String address) {
+        return new Member(store, id, address, Member.VotingStatus.JOINING, Member.SupportedVersions.CURRENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, n2, host:9, id n2", "9, n9, host:2, address host:2", "2, n1, host:2, id n1"})
+    void nodeWithTheIdOrAddressOfAnotherMemberIsRefused(long store, String id, String address, String taken) {
+        join(joining(store, id, address), false);
+        JoinReply reply = (JoinReply) sent.get(address);
+        assertFalse(reply.accepted());
+        assertTrue(reply.message().startsWith("ERR a member with " + taken + " exists"), reply.message());
+        assertEquals(List.of(), proposed);
+    }
+
+    /** Reports the result of the only proposed change; null for success. */
+    private void endChange(@Nullable RejectionReason reason) {
+        assertEquals(1, proposed.size());
+        long request = ((RaftEvent.ChangeMembers) proposed.get(0)).request();
+        handler.onChangeResult(new RaftEffect.MembershipChangeEnded(request, reason, true, List.of()));
+        thread.run();
+    }
+
+    @Test
+    void nodeIsNotReadmittedIfTheLostMemberCannotBeRemoved() {
+        join(joining(9, "n2", "host:9"), true);
+        endChange(RejectionReason.CHANGE_IN_PROGRESS);
+        assertEquals(
+                new JoinReply(9, false, "BUSY another membership change is in progress; try again"),
+                sent.get("host:9"));
+        assertEquals(1, proposed.size(), "only the removal was proposed");
+    }
+
+    @Test
+    void onlyTheFirstResultOfAChangeIsAnswered() {
+        join(joining(9), false);
+        endChange(null);
+        endChange(RejectionReason.SUPERSEDED);
+        assertEquals(Map.of("host:9", new JoinReply(9, true, "host:1")), sent);
+    }
+
+    private CompletableFuture<Void> request(MembershipChange.Builder change) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        handler.change(change.build(), viewWithLeader(1), TIMEOUT, future);
+        return future;
+    }
+
+    private static void assertFails(Class<? extends HuckException> type, String start, CompletableFuture<Void> future) {
+        Throwable cause = assertThrows(CompletionException.class, () -> future.getNow(null))
+                .getCause();
+        assertInstanceOf(type, cause);
+        assertTrue(String.valueOf(cause.getMessage()).startsWith(start), cause.getMessage());
+    }
+
+    private List<ConfigurationChange.Step> proposedSteps() {
+        assertEquals(1, proposed.size());
+        return ((RaftEvent.ChangeMembers) proposed.get(0)).change().steps();
+    }
+
+    static Stream<Arguments> rejections() {
+        return Stream.of(
+                Arguments.of(
+                        RejectionReason.TRANSFERRING,
+                        HuckException.NotLeader.class,
+                        "CLUSTERDOWN this node does not lead"),
+                Arguments.of(RejectionReason.BUSY, HuckException.Busy.class, "BUSY another membership change"),
+                Arguments.of(RejectionReason.UNKNOWN_MEMBER, HuckException.Rejected.class, "peer is unknown"),
+                Arguments.of(RejectionReason.LAST_VOTER, HuckException.Rejected.class, "ERR n2 is the last voter"),
+                Arguments.of(
+                        RejectionReason.CONFIGURATION_CHANGED,
+                        HuckException.Rejected.class,
+                        "ERR the configuration has changed"),
+                Arguments.of(
+                        RejectionReason.NAME_TAKEN,
+                        HuckException.Rejected.class,
+                        "ERR another member has the id or the address of n2"),
+                Arguments.of(
+                        RejectionReason.INCOMPATIBLE,
+                        HuckException.Rejected.class,
+                        "ERR n2 does not support the protocol"),
+                Arguments.of(
+                        RejectionReason.SUPERSEDED,
+                        HuckException.Rejected.class,
+                        "ERR a later membership change reverted"),
+                Arguments.of(
+                        RejectionReason.UNFIT_VOTERS,
+                        HuckException.Busy.class,
+                        "BUSY too few of the resulting voters"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rejections")
+    void operatorLearnsWhyAChangeWasRejected(
+            RejectionReason reason, Class<? extends HuckException> type, String error) {
+        CompletableFuture<Void> removal = request(MembershipChange.builder().remove("n2"));
+        endChange(reason);
+        assertFails(type, error, removal);
+    }
+
+    @Test
+    void changeOfAnUnknownMemberOrToAnIncompleteAddressFailsAtOnce() {
+        assertFails(
+                HuckException.Rejected.class,
+                "peer is unknown",
+                request(MembershipChange.builder().remove("host:9")));
+        assertFails(
+                HuckException.Rejected.class,
+                "ERR invalid address 'n9'",
+                request(MembershipChange.builder().addVoter("n9")));
+        assertFails(
+                HuckException.Rejected.class,
+                "ERR invalid address 'host'",
+                request(MembershipChange.builder().move("n2", "host")));
+        assertEquals(Map.of(), sent);
+        assertEquals(List.of(), proposed);
+    }
+
+    @Test
+    void addingAVoterAsALearnerDoesNotDemoteIt() {
+        request(MembershipChange.builder().addLearner("host:2"));
+        assertEquals(
+                List.of(new ConfigurationChange.Update(2, "host:2", Member.SupportedVersions.CURRENT)),
+                proposedSteps());
+    }
+
+    @Test
+    void changeIsProposedOnceEveryInvitedNodeHasAnswered() {
+        request(MembershipChange.builder().addLearner("host:8").addVoter("host:9"));
+        assertEquals(
+                Map.of("host:8", new JoinInvitation("host:1", true), "host:9", new JoinInvitation("host:1", false)),
+                sent);
+        join(joining(8), false);
+        join(joining(8), false);
+        assertEquals(List.of(), proposed);
+
+        join(joining(9), false);
+        assertEquals(
+                List.of(
+                        new ConfigurationChange.Add(member(8).withVotingStatus(Member.VotingStatus.LEARNER)),
+                        new ConfigurationChange.Add(joining(9))),
+                proposedSteps());
+    }
+
+    @Test
+    void changeFailsOnlyIfAnInvitedNodeDeclines() {
+        CompletableFuture<Void> added = request(MembershipChange.builder().addVoter("host:9"));
+        handler.onInvitationDeclined(new JoinReply(8, false, "ERR not invited"), "host:8");
+        handler.onInvitationDeclined(new JoinReply(9, true, "host:9"), "host:9");
+        assertFalse(added.isDone());
+
+        handler.onInvitationDeclined(new JoinReply(9, false, "ERR another cluster"), "host:9");
+        assertFails(HuckException.Rejected.class, "ERR another cluster", added);
+        sent.clear();
+        thread.advanceTime(TIMEOUT);
+        assertEquals(Map.of(), sent, "the invitation was repeated");
+    }
+
+    @Test
+    void timeoutNamesTheSilentNodesWhichMayStillJoin() {
+        CompletableFuture<Void> added =
+                request(MembershipChange.builder().addVoter("host:8").addVoter("host:9"));
+        join(joining(8), false);
+        thread.advanceTime(TIMEOUT);
+        assertFails(HuckException.OutcomeUnknown.class, "UNKNOWN no answer in time from host:9:", added);
+
+        join(joining(9), false);
+        assertEquals(List.of(new ConfigurationChange.Add(joining(9))), proposedSteps());
+    }
+
+    @Test
+    void timeoutOfAProposedChangeSaysThatTheNewNodesHaveNotCaughtUp() {
+        CompletableFuture<Void> added = request(MembershipChange.builder().addVoter("host:9"));
+        join(joining(9), false);
+        thread.advanceTime(TIMEOUT);
+        assertFails(HuckException.OutcomeUnknown.class, "UNKNOWN not all new nodes have caught up", added);
+    }
+
+    @Test
+    void changeThatAStoppingNodeHasFailedIsNotProposed() {
+        request(MembershipChange.builder().addVoter("host:9"))
+                .completeExceptionally(new HuckException.OutcomeUnknown("UNKNOWN the node stopped"));
+        join(joining(9), false);
+        assertEquals(List.of(), proposed);
     }
 }

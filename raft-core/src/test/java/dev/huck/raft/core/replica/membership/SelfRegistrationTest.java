@@ -18,33 +18,61 @@ import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import dev.huck.raft.core.replica.wire.MalformedFrameException;
-import dev.huck.raft.core.replica.wire.PeerCodec;
-import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
+import dev.huck.raft.core.testing.RecordedLog;
 import dev.huck.raft.core.testing.TestTransport;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the join requests and address announcements that a node sends for itself. */
 class SelfRegistrationTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final CommandProcessingFixture shell;
+    @RegisterExtension
+    final RecordedLog log = new RecordedLog();
+
+    private final ManualEventThread thread = new ManualEventThread();
+    private final Map<String, String> nodeAddresses = new HashMap<>();
+    private @Nullable ReplicaIdentity replica;
+    private final NodeEnvironment environment = new NodeTestEnvironment(store -> store) {
+        @Override
+        public long nanoTime() {
+            return thread.now();
+        }
+
+        @Override
+        public @Nullable ReplicaIdentity replica() {
+            return replica;
+        }
+
+        @Override
+        public @Nullable String addressOf(String nodeId) {
+            return nodeAddresses.get(nodeId);
+        }
+    };
     private final List<JoinRequest> asked = new ArrayList<>();
     private final Set<String> askedAt = new TreeSet<>();
     private final PeerMessenger peers = new PeerMessenger(
-            9, new DataDirectoryIncarnation(1, 1), "host:9", new TestTransport(this::sent), 1, new NodeMetrics());
+            9, new DataDirectoryIncarnation(1, 1), "host:9", TestTransport.decoding(this::sent), 1, new NodeMetrics());
     private Configuration configuration = Configuration.EMPTY;
     private long commit;
     private long leader = 1;
@@ -53,15 +81,14 @@ class SelfRegistrationTest {
     private @Nullable Throwable ended;
     private final SelfRegistration registration;
 
-    SelfRegistrationTest() throws IOException {
-        shell = new CommandProcessingFixture();
+    SelfRegistrationTest() {
         Member self = member(9, "host:9", VotingStatus.JOINING);
         registration = new SelfRegistration(
-                shell.environment,
-                shell.manualThread,
+                environment,
+                thread,
                 peers,
                 self,
-                ProgramSummary.UNKNOWN,
+                new ProgramSummary("counter", List.of("inc")),
                 new SelfRegistration.Host() {
                     @Override
                     public RaftStatusView status() {
@@ -85,14 +112,10 @@ class SelfRegistrationTest {
 
     private final List<String> addresses = new ArrayList<>();
 
-    private void sent(String address, byte[] frame) {
+    private void sent(String address, PeerMessage message) {
         addresses.add(address);
-        try {
-            asked.add((JoinRequest) PeerCodec.decode(frame).message());
-            askedAt.add(address);
-        } catch (MalformedFrameException e) {
-            throw new AssertionError(e);
-        }
+        asked.add((JoinRequest) message);
+        askedAt.add(address);
     }
 
     private static Member member(long id, String address, VotingStatus voting) {
@@ -125,7 +148,7 @@ class SelfRegistrationTest {
 
     private List<JoinRequest> askedWithin(long nanos) {
         asked.clear();
-        shell.manualThread.advanceTime(nanos);
+        thread.advanceTime(nanos);
         return List.copyOf(asked);
     }
 
@@ -357,5 +380,89 @@ class SelfRegistrationTest {
         askedWithin(SECOND);
         askedWithin(SECOND);
         assertEquals(List.of("host:1", "host:2", "host:1"), addresses.subList(0, 3));
+    }
+
+    @Test
+    void nodeAsksDiscoveredMembersToJoin() {
+        peers.setDiscoveredMembers(() -> List.of("host:3"));
+        registration.start(Options.builder().discover("shop").build());
+        assertEquals(Set.of("host:3"), addressesAskedInThreeRounds());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "host:1, host:1: no answer",
+        "host.invalid:1, host.invalid:1: unknown host name",
+        ", an address found by --discover: none was found"
+    })
+    void joinTimeoutSaysWhyNoMemberWasReached(@Nullable String join, String why) {
+        leader = 0;
+        registration.start((join == null
+                        ? Options.builder().discover("shop")
+                        : Options.builder().join(join))
+                .build());
+        askedWithin(100 * SECOND);
+        assertEquals(
+                "ERR could not join the cluster at " + why
+                        + ". Check that a member runs there and that it can reach host:9",
+                ended.getMessage());
+    }
+
+    @Test
+    void nodeAsksAgainIfTheUncommittedEntryThatListedItIsTruncated() {
+        Member first = member(1, "host:1", VotingStatus.VOTER);
+        registration.start(Options.builder().join("host:1").build());
+        setConfiguration(5, first, member(9, "host:9", VotingStatus.JOINING));
+        askedWithin(SECOND);
+        setConfiguration(2, first);
+        assertEquals(
+                List.of(new JoinRequest(member(9, "host:9", VotingStatus.JOINING), false, false)), askedWithin(SECOND));
+    }
+
+    @Test
+    void nodeStopsInsteadOfJoiningTheClusterOfAnotherProgram() {
+        registration.start(Options.builder().join("host:1").build());
+        askedWithin(0);
+        asked.clear();
+        registration.confirm(new ConfirmJoin(9, new LogPosition(4, 4), "queue\npush"), "host:1");
+        assertTrue(
+                String.valueOf(ended.getMessage()).startsWith("ERR the cluster runs the program 'queue'"),
+                ended::toString);
+        assertEquals(List.of(), asked);
+        assertEquals(List.of(), askedWithin(10 * SECOND));
+    }
+
+    @Test
+    void memberDoesNotAnnounceItselfAtItsOwnAddress() {
+        leader = 0;
+        setConfiguration(5, member(1, "host:1", VotingStatus.VOTER), member(9, "host:9", VotingStatus.VOTER));
+        registration.start(Options.builder().join("host:9").build());
+        assertEquals(Set.of("host:1"), addressesAskedInThreeRounds());
+    }
+
+    @Test
+    void replicaLogsThatItHasJoinedItsGroup() {
+        replica = new ReplicaIdentity("shop", 3, "default", 1, false, 1);
+        registration.start(Options.builder().join("host:1").build());
+        commit = 5;
+        setConfiguration(5, member(1, "host:1", VotingStatus.VOTER), member(9, "host:9", VotingStatus.JOINING));
+        askedWithin(SECOND);
+        assertEquals(1, log.count("this replica has joined its group: host:1, host:9"));
+    }
+
+    @Test
+    void leaderOfAGroupLearnsWhereTheNodeOfASilentMemberHasMoved() {
+        leader = 9;
+        silent = List.of(1L, 2L);
+        nodeAddresses.putAll(Map.of("n1", "moved:1", "n2", "host:2"));
+        setConfiguration(
+                5,
+                member(1, "host:1", VotingStatus.VOTER),
+                member(2, "host:2", VotingStatus.VOTER),
+                member(9, "host:9", VotingStatus.VOTER));
+        registration.start(Options.builder().build());
+        askedWithin(2 * SECOND);
+        assertEquals("moved:1", peers.lastKnownAddressOf(1));
+        assertNull(peers.lastKnownAddressOf(2));
     }
 }

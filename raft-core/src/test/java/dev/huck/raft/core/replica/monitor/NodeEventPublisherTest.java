@@ -341,4 +341,11 @@ class NodeEventPublisherTest {
         assertNotNull(event);
         return event;
     }
+
+    @Test
+    void snapshotSentToANodeWhoseAddressIsNoLongerKnownIsStillPublished() {
+        ObservedNode node = new ObservedNode();
+        node.observer.onEventProcessed(new RaftEvent.SnapshotChunkRead(4, 1, at(8), 5, 0, new byte[5]), 1);
+        node.assertEvents(new NodeEvent.SnapshotSent("?", 8));
+    }
 }

@@ -3,9 +3,6 @@ package dev.huck.raft.core.replica.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -21,14 +18,13 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.RecordedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A stall is reported once, and a flapping peer does not flood the log. */
 class StallWatchdogTest {
@@ -39,25 +35,11 @@ class StallWatchdogTest {
     private final List<NodeEvent> events = new ArrayList<>();
     private final StallWatchdog watchdog =
             new StallWatchdog(new NodeEventPublisher(name -> thread, () -> 7, events::add, new NodeMetrics()));
-    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+
+    @RegisterExtension
+    final RecordedLog log = new RecordedLog();
+
     private long now = 1_000 * MILLIS;
-
-    @BeforeEach
-    void listen() {
-        lines.start();
-        logger().setAdditive(false);
-        logger().addAppender(lines);
-    }
-
-    @AfterEach
-    void leave() {
-        logger().detachAppender(lines);
-        logger().setAdditive(true);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("dev.huck.raft");
-    }
 
     /** Returns the consensus core of store 1 in a cluster with the given number of voters. */
     private Raft core(int voters) {
@@ -94,12 +76,6 @@ class StallWatchdogTest {
         thread.run();
     }
 
-    private long lines(String part) {
-        return lines.list.stream()
-                .filter(line -> line.getFormattedMessage().contains(part))
-                .count();
-    }
-
     @Test
     void pauseOfTheProcessIsNotBlamedOnTheDisk() {
         Raft raft = core(1);
@@ -127,13 +103,13 @@ class StallWatchdogTest {
             pass(raft, 100 * MILLIS, false);
         }
         assertEquals(List.of(new NodeEvent.StallBegan("disk")), events);
-        assertEquals(1, lines("the disk has made no progress"));
+        assertEquals(1, log.count("the disk has made no progress"));
         raft.step(now, new RaftEvent.Persisted(Long.MAX_VALUE));
         raft.step(now, new RaftEvent.Synced(Long.MAX_VALUE));
         watchdog.check(raft, false, now);
         thread.run();
         assertEquals(new NodeEvent.StallEnded("disk", LIMIT + 10_000 * MILLIS), events.get(1));
-        assertEquals(1, lines("the disk works again after about"));
+        assertEquals(1, log.count("the disk works again after about"));
     }
 
     @Test
@@ -155,7 +131,7 @@ class StallWatchdogTest {
             pass(raft, 100 * MILLIS, true);
         }
         assertEquals(List.of(new NodeEvent.StallBegan("machine")), events);
-        assertEquals(1, lines("the machine has made no progress"));
+        assertEquals(1, log.count("the machine has made no progress"));
         raft.step(now, new RaftEvent.Applied(applies));
         watchdog.check(raft, true, now);
         thread.run();
@@ -168,7 +144,7 @@ class StallWatchdogTest {
         for (int i = 0; i < 1_000; i++) {
             pass(raft, 100 * MILLIS, false);
         }
-        assertEquals(2, lines("damaged entries from 2 on are still missing"));
+        assertEquals(2, log.count("damaged entries from 2 on are still missing"));
     }
 
     @Test
@@ -179,11 +155,11 @@ class StallWatchdogTest {
             pass(raft, 100 * MILLIS, true);
         }
         assertEquals(List.of(new NodeEvent.PeerSilent("host:3")), events);
-        assertEquals(1, lines("no message from n3 at host:3"));
+        assertEquals(1, log.count("no message from n3 at host:3"));
         watchdog.onMessage(3, now);
         pass(raft, 0, true);
         assertEquals(new NodeEvent.PeerBack("host:3"), events.get(1));
-        assertEquals(1, lines("responds again"));
+        assertEquals(1, log.count("responds again"));
     }
 
     @Test
@@ -196,9 +172,9 @@ class StallWatchdogTest {
             pass(raft, 1_000 * MILLIS, true);
         }
         assertTrue(events.size() > 1_000, () -> "programs hear of each: " + events.size());
-        assertTrue(lines("no message from") <= 60, () -> lines("no message from") + " lines");
-        assertTrue(lines("no message from") >= 50, () -> lines("no message from") + " lines");
-        assertTrue(lines("responds again") <= 60, () -> lines("responds again") + " lines");
+        assertTrue(log.count("no message from") <= 60, () -> log.count("no message from") + " lines");
+        assertTrue(log.count("no message from") >= 50, () -> log.count("no message from") + " lines");
+        assertTrue(log.count("responds again") <= 60, () -> log.count("responds again") + " lines");
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter.AdmittedMessage;
 import dev.huck.raft.core.replica.wire.PeerCodec;
@@ -124,5 +125,18 @@ class InboundMessageLimiterTest {
         waiting.add(admitted(SNAPSHOT_CHUNK, HALF_QUOTA_FRAME_BYTES));
         waiting.forEach(limiter::take);
         assertEquals(0, limiter.bytes());
+    }
+
+    @Test
+    void fetchedEntriesAndTransportRepliesCannotCrowdOutHeartbeats() {
+        for (PeerMessage large : List.of(
+                new RaftMessage.FetchEntriesReply(2, 1, 1, LogPosition.START, LogPosition.START, List.of()),
+                new TransportMessage.TransportReply(1, "id=1"))) {
+            InboundMessageLimiter small = new InboundMessageLimiter(1_000, 1 << 20);
+            assertNotNull(small.admit(large, 1_500, large));
+            assertNull(small.admit(large, 1_500, large), "twice the window is used up");
+            RaftMessage heartbeat = new RaftMessage.Append(2, 1, 1, 1, 1, LogPosition.START, List.of(), 0);
+            assertNotNull(small.admit(heartbeat, 100, heartbeat));
+        }
     }
 }

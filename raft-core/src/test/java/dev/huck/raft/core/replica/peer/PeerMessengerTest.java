@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.Member;
@@ -12,29 +14,33 @@ import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.raft.core.testing.RecordedLog;
 import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node remembers the sender addresses of all members, and of a limited number of other nodes. */
 class PeerMessengerTest {
     private static final int MAX_NON_MEMBERS = 64;
 
+    @RegisterExtension
+    final RecordedLog log = new RecordedLog();
+
     private final List<String> sentTo = new ArrayList<>();
+    private final TestTransport transport = new TestTransport((address, frame) -> sentTo.add(address));
     private final NodeMetrics metrics = new NodeMetrics();
-    private final PeerMessenger peers = new PeerMessenger(
-            1,
-            new DataDirectoryIncarnation(1, 1),
-            "host:1",
-            new TestTransport((address, frame) -> sentTo.add(address)),
-            1,
-            metrics);
+    private final PeerMessenger peers =
+            new PeerMessenger(1, new DataDirectoryIncarnation(1, 1), "host:1", transport, 1, metrics);
 
     private void receiveFrom(long store) {
         receiveFrom(store, "host:" + store);
@@ -146,5 +152,44 @@ class PeerMessengerTest {
         RaftMessage message = new RaftMessage.RecoveryQuery(7, receiver, 1, 1);
         return PeerCodec.encode(
                 new PeerEnvelope(cluster, 0, receiver, "host:7", new DataDirectoryIncarnation(1, 1), 0, message));
+    }
+
+    @Test
+    void replyOfATransportDoesNotShareItsLaneWithHeartbeatsOrEntries() {
+        peers.send("host:2", 0, new TransportMessage.TransportReply(1, "id=1"));
+        assertEquals(Lane.SNAPSHOT, transport.lastLane());
+    }
+
+    /** Only a frame for a particular store of another cluster shows that this node's address is a member's there. */
+    @ParameterizedTest
+    @CsvSource({"2, 2, true", "2, 0, false", "0, 2, false", "1, 2, false"})
+    void frameForAMemberOfAnotherClusterIsReported(long cluster, long receiver, boolean isReported) {
+        List<String> reported = new ArrayList<>();
+        peers.onForeignClusterMessage(reported::add);
+        peers.received(frame(cluster, receiver), sender -> {}, (envelope, taken) -> fail("delivered"));
+        assertEquals(isReported ? List.of("host:7") : List.of(), reported);
+    }
+
+    private boolean receiveForGroup(long group, String sender) {
+        RaftMessage message = new RaftMessage.RecoveryQuery(7, 1, 1, 1);
+        return peers.received(
+                PeerCodec.encode(new PeerEnvelope(1, group, 1, sender, new DataDirectoryIncarnation(1, 1), 0, message)),
+                address -> {},
+                (envelope, taken) -> fail("delivered"));
+    }
+
+    @Test
+    void frameForAnotherGroupIsDroppedAndLoggedOnceButKeepsTheLink() {
+        assertTrue(receiveForGroup(5, "host:7"));
+        assertTrue(receiveForGroup(5, "host:7"));
+        assertEquals(1, log.count("refused from host:7: group 5, which does not exist here"));
+    }
+
+    @Test
+    void refusalsOfAtMostAThousandSendersAreLogged() {
+        for (int port = 1; port <= 1_001; port++) {
+            receiveForGroup(5, "host:" + port);
+        }
+        assertEquals(1_000, log.count("refused from"));
     }
 }

@@ -1,5 +1,12 @@
 package dev.huck.raft.core.replica.recovery;
 
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.TRUNCATED_LOG;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.lastRun;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.log;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.open;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.record;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.snapshot;
+import static dev.huck.raft.core.replica.recovery.StartupFixtures.world;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -29,11 +36,9 @@ import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.platform.storage.CorruptNodeFileException;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
-import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.testing.CorruptEntriesLogStore;
 import dev.huck.raft.core.testing.DelegatingLogStore;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
@@ -50,28 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeStartupTest {
     @TempDir
     Path directory;
-
-    private static NodeRecord record(long term, long vote, boolean founded) {
-        return new NodeRecord(
-                7,
-                "n",
-                9,
-                "host:1",
-                new HardState(term, vote),
-                new DataDirectoryIncarnation(1, 2),
-                true,
-                founded,
-                false,
-                DataLossCause.NONE,
-                NodeRecord.ALL,
-                "boot",
-                Durability.HIGH,
-                Map.of(17L, new DataDirectoryIncarnation(1, 1)));
-    }
-
-    private static SnapshotInfo snapshot(long index, long term) {
-        return new SnapshotInfo(new LogPosition(index, term), Configuration.EMPTY, 0, 100, "snapshots/x", 0, false);
-    }
 
     @Test
     void termOfNewerSnapshotIsAdoptedAndVoteIsCleared() throws IOException {
@@ -110,10 +93,6 @@ class NodeStartupTest {
             NodeStartup.loadOrCreateIdentity(world, options, file, before, log, "host:1");
             return Objects.requireNonNull(file.record());
         }
-    }
-
-    private static NodeRecord lastRun(Durability durability, boolean clean) {
-        return record(2, 9, true).withLastDurability(durability).withClean(clean);
     }
 
     @Test
@@ -216,29 +195,6 @@ class NodeStartupTest {
         assertEquals(new LogPosition(4, 1), lastAfterDroppingUntrusted(4));
         assertEquals(new LogPosition(2, 1), lastAfterDroppingUntrusted(2));
         assertEquals(new LogPosition(2, 1), lastAfterDroppingUntrusted(0));
-    }
-
-    /** Returns an environment whose node has run before, and that opens the given logs in order. */
-    private static NodeTestEnvironment world(NodeRecord before, NodeTestEnvironment.LogOpener... logs)
-            throws IOException {
-        NodeTestEnvironment world = new NodeTestEnvironment(store -> store);
-        try (NodeFile file = NodeFile.open(world.disk())) {
-            file.write(before);
-        }
-        world.logs.addAll(List.of(logs));
-        return world;
-    }
-
-    private static StartupLogRecovery open(NodeTestEnvironment world) throws IOException {
-        return StartupLogRecovery.open(world, NodeFile.open(world.disk()), Durability.HIGH);
-    }
-
-    private static MemoryLogStore log(int entries) throws IOException {
-        MemoryLogStore store = new MemoryLogStore();
-        for (int i = 1; i <= entries; i++) {
-            store.append(List.of(new LogEntry(i, 1, LogEntryCodec.noop(i))));
-        }
-        return store;
     }
 
     @Test
@@ -499,16 +455,11 @@ class NodeStartupTest {
 
     @Test
     void logTooDamagedToOpenIsSetAsideAsCorruption() throws IOException {
-        NodeTestEnvironment world =
-                world(lastRun(Durability.LOW, true), NodeStartupTest::truncatedLog, MemoryLogStore::new);
+        NodeTestEnvironment world = world(lastRun(Durability.LOW, true), TRUNCATED_LOG, MemoryLogStore::new);
         StartupLogRecovery log = open(world);
         assertEquals(List.of(DataLossCause.CORRUPTION), world.setAside);
         assertEquals(DataLossCause.CORRUPTION, log.record().loss());
         assertEquals(LogPosition.START, log.store().last());
-    }
-
-    private static LogStore truncatedLog() throws IOException {
-        throw new CorruptLogException("log: was cut off", 0);
     }
 
     @Test
@@ -602,8 +553,7 @@ class NodeStartupTest {
 
     @Test
     void startFailsIfTheReplacementLogIsDamagedToo() throws IOException {
-        NodeTestEnvironment world =
-                world(lastRun(Durability.HIGH, true), NodeStartupTest::truncatedLog, () -> unreadable(log(0)));
+        NodeTestEnvironment world = world(lastRun(Durability.HIGH, true), TRUNCATED_LOG, () -> unreadable(log(0)));
         StartupLogRecovery log = open(world);
         assertThrows(CorruptLogException.class, () -> NodeStartup.recover(log, null, ConsensusLimits.DEFAULT));
         assertEquals(1, world.setAside.size());
@@ -612,7 +562,7 @@ class NodeStartupTest {
     @Test
     void startFailsIfLogIsDamagedAndNodeFileIsMissing() {
         NodeTestEnvironment world = new NodeTestEnvironment(store -> store);
-        world.logs.add(NodeStartupTest::truncatedLog);
+        world.logs.add(TRUNCATED_LOG);
         String message =
                 assertThrows(CorruptNodeFileException.class, () -> open(world)).getMessage();
         assertTrue(message.contains("is missing"), message);
@@ -638,8 +588,8 @@ class NodeStartupTest {
 
     @Test
     void nodeThatNeverHadEntriesRecordsNoLossForADamagedLog() throws IOException {
-        NodeTestEnvironment world = world(
-                lastRun(Durability.HIGH, false).withFounded(false), NodeStartupTest::truncatedLog, MemoryLogStore::new);
+        NodeTestEnvironment world =
+                world(lastRun(Durability.HIGH, false).withFounded(false), TRUNCATED_LOG, MemoryLogStore::new);
         assertEquals(DataLossCause.NONE, open(world).record().loss());
     }
 

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class PeerCodecTest {
@@ -219,5 +220,34 @@ class PeerCodecTest {
         return ByteBuffer.wrap(frame)
                 .putInt(frame.length - 4, (int) checksum.getValue())
                 .array();
+    }
+
+    @Test
+    void entriesWhoseIndexesWouldOverflowAreRefused() {
+        List<LogEntry> entry = List.of(new LogEntry(1, 1, new byte[0]));
+        byte[] frame =
+                PeerCodec.encode(SamplePeerMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, entry, 6)));
+        // The previous index is followed by its term, the commit index, the count, the entry and the checksum.
+        ByteBuffer.wrap(frame).putLong(frame.length - (8 + 8 + 8 + 4 + 12 + 4), Long.MAX_VALUE);
+
+        assertEquals(
+                "nonsense: 1 entries after index " + Long.MAX_VALUE + " in 12 bytes", reason(withValidChecksum(frame)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, n1, host:1", "1, '', host:1", "1, n1, ''"})
+    void memberWithoutAStoreIdOrNameOrAddressIsRefused(long store, String id, String address) {
+        ByteBuffer bytes = ByteBuffer.allocate(100);
+        PeerFrameWriter out = new PeerFrameWriter(bytes);
+        out.i8(PeerMessageDecoder.JOIN_REQUEST);
+        out.i64(store);
+        out.text(id);
+        out.text(address);
+        PeerFrameReader in = new PeerFrameReader(bytes.array(), bytes.capacity());
+
+        assertEquals(
+                "nonsense: a member without a store id, a node id or an address",
+                assertThrows(MalformedFrameException.class, () -> PeerMessageDecoder.read(in, 1))
+                        .getMessage());
     }
 }
