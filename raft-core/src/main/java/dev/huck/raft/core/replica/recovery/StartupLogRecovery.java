@@ -161,12 +161,7 @@ public final class StartupLogRecovery implements AutoCloseable {
      * @throws IOException if the truncation failed; the next start tries again
      */
     boolean truncateAtDamage(CorruptLogException damage, @Nullable SnapshotInfo newest) throws IOException {
-        NodeRecord record = file.record();
-        if (damage.index() == 0
-                || isTruncated
-                || isReplaced
-                || record == null
-                || record.loss() == DataLossCause.CORRUPTION) {
+        if (damage.index() == 0 || isTruncated || isReplaced || record().loss() == DataLossCause.CORRUPTION) {
             return false;
         }
         CoverageMark.LOG_TRUNCATED_AT_DAMAGE.reach();
@@ -262,10 +257,10 @@ public final class StartupLogRecovery implements AutoCloseable {
      * @throws IOException if the replacement failed; the next start tries again
      */
     void replace(CorruptLogException damage) throws IOException {
-        NodeRecord record = file.record();
-        if (record == null || isReplaced) {
+        if (isReplaced) {
             throw damage;
         }
+        NodeRecord record = record();
         if (record.founded() && record.seen().isEmpty()) {
             throw noOtherCopyError(damage);
         }
@@ -301,8 +296,8 @@ public final class StartupLogRecovery implements AutoCloseable {
     }
 
     private void recordSyncFailure() {
-        NodeRecord record = file.record();
-        if (record != null && record.founded()) {
+        NodeRecord record = record();
+        if (record.founded()) {
             DataLossCause loss = record.loss() == DataLossCause.NONE ? DataLossCause.POWER : record.loss();
             try {
                 file.write(record.withTrusted(NodeRecord.NOTHING).withLoss(loss));
