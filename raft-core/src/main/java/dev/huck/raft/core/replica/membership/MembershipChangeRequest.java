@@ -38,11 +38,10 @@ public final class MembershipChangeRequest {
         this.change = change;
         this.future = future;
         for (MembershipChange.Step step : change.steps()) {
-            boolean adds = step.kind() == Kind.ADD_VOTER || step.kind() == Kind.ADD_LEARNER;
             Member existing = find(configuration, step.member());
             if (existing != null) {
                 namedStoreIds.put(step.member(), existing.storeId());
-            } else if (adds) {
+            } else if (isAddition(step)) {
                 awaitedAddresses.add(step.member());
             }
         }
@@ -60,7 +59,29 @@ public final class MembershipChangeRequest {
                 return new HuckException.Rejected("ERR invalid address '" + address + "': expected host:port");
             }
         }
+        return validateStepsAfterAdditions();
+    }
+
+    /** Every step that names a new node only adds it, so a later step that asks for more would silently have no effect. */
+    private @Nullable HuckException validateStepsAfterAdditions() {
+        Map<String, Kind> additions = new HashMap<>();
+        for (MembershipChange.Step step : change.steps()) {
+            Kind addition = additions.get(step.member());
+            if (addition == null) {
+                if (isAddition(step) && awaitedAddresses.contains(step.member())) {
+                    additions.put(step.member(), step.kind());
+                }
+            } else if (step.kind() != addition
+                    && step.kind() != (addition == Kind.ADD_VOTER ? Kind.PROMOTE : Kind.DEMOTE)) {
+                return new HuckException.Rejected("ERR " + step.member()
+                        + " is not a member yet: add it first, and change it with a second request");
+            }
+        }
         return null;
+    }
+
+    private static boolean isAddition(MembershipChange.Step step) {
+        return step.kind() == Kind.ADD_VOTER || step.kind() == Kind.ADD_LEARNER;
     }
 
     /** @return addresses of the nodes that have not sent their identity yet */

@@ -457,4 +457,25 @@ class MembershipRequestHandlerTest {
         join(joining(9), false);
         assertEquals(List.of(), proposed);
     }
+
+    @Test
+    void stepThatWouldChangeANodeAddedByTheSameChangeIsRefused() {
+        for (MembershipChange.Builder change : List.of(
+                MembershipChange.builder().addLearner("host:9").promote("host:9"),
+                MembershipChange.builder().addVoter("host:9").demote("host:9"),
+                MembershipChange.builder().addVoter("host:9").remove("host:9"),
+                MembershipChange.builder().addVoter("host:9").move("host:9", "host:8"))) {
+            assertFails(HuckException.Rejected.class, "ERR host:9 is not a member yet", request(change));
+        }
+        assertEquals(Map.of(), sent);
+
+        assertFalse(request(MembershipChange.builder().addVoter("host:9").promote("host:9"))
+                .isDone());
+        assertFalse(request(MembershipChange.builder().addLearner("host:9").demote("host:9"))
+                .isDone());
+        assertFalse(
+                request(MembershipChange.builder().replace("host:9", "host:9")).isDone());
+        assertFalse(request(MembershipChange.builder().addVoter("host:9").addVoter("host:9"))
+                .isDone());
+    }
 }
