@@ -101,7 +101,10 @@ public final class Storm {
      * @return the storm; {@link #commands} or {@link #programs} must also be called
      */
     public static Storm of(Supplier<? extends Machine> machines) {
-        return new Storm(machines, null, null, 1, 100, 16, true, SimFaultKind.all(), false, true);
+        // These kinds test only the engine, and combine faults that a user may have excluded one by one.
+        Set<SimFaultKind> faults = EnumSet.complementOf(
+                EnumSet.of(SimFaultKind.REPAIR_FAULT, SimFaultKind.REPLACEMENT, SimFaultKind.CHUNK_FAULT));
+        return new Storm(machines, null, null, 1, 100, 16, true, faults, false, true);
     }
 
     /**

@@ -1,8 +1,12 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.replica.wire.MalformedFrameException;
+import dev.huck.raft.core.replica.wire.PeerCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the header that all peer frames share: protocol version (2 bytes), cluster id (8), group id (8). */
 final class SimFrames {
@@ -15,6 +19,15 @@ final class SimFrames {
 
     static long groupOf(byte[] frame) {
         return frame.length < HEADER_BYTES ? 0 : ByteBuffer.wrap(frame).getLong(HEADER_BYTES - Long.BYTES);
+    }
+
+    /** Returns the chunk of a snapshot in a frame; null if the frame has another message. */
+    static @Nullable InstallSnapshot chunkOf(byte[] frame) {
+        try {
+            return PeerCodec.decode(frame).message() instanceof InstallSnapshot chunk ? chunk : null;
+        } catch (MalformedFrameException e) {
+            return null;
+        }
     }
 
     /** Returns the frames of a bundle, up to the first damaged length; otherwise the frame itself. */

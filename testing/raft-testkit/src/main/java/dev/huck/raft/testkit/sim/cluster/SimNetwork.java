@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.Gateway;
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,8 @@ public final class SimNetwork {
     private final StateMachineCorruptionFault corruption;
     private @Nullable SendObserver sendObserver;
     private @Nullable ReceiveObserver receiveObserver;
+    private @Nullable BiConsumer<SimHost, SimHost> chunkObserver;
+    private long minChunkOffset;
     private boolean faultsEnded;
 
     /**
@@ -94,6 +98,12 @@ public final class SimNetwork {
 
     void receiveObserver(ReceiveObserver listener) {
         this.receiveObserver = listener;
+    }
+
+    /** Reports the sender and the receiver of the next chunk of a snapshot that begins at or after an offset. */
+    public void onNextChunk(long minOffset, BiConsumer<SimHost, SimHost> listener) {
+        this.minChunkOffset = minOffset;
+        this.chunkObserver = listener;
     }
 
     /** Cuts or restores one direction of a link. */
@@ -158,6 +168,12 @@ public final class SimNetwork {
     }
 
     private void injectFaults(SimProcess sender, SimHost target, byte[] frame) {
+        BiConsumer<SimHost, SimHost> waiting = chunkObserver;
+        InstallSnapshot chunk = waiting == null ? null : SimFrames.chunkOf(frame);
+        if (waiting != null && chunk != null && chunk.offset() >= minChunkOffset) {
+            chunkObserver = null;
+            waiting.accept(sender.host(), target);
+        }
         if (profile.happens(random, SimFaultKind.DUPLICATE)) {
             scheduleDelivery(sender, target, frame);
         }

@@ -1,10 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.replica.wire.MalformedFrameException;
-import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector.BitFlipTarget;
 import dev.huck.raft.testkit.sim.world.SimHost;
@@ -203,13 +200,8 @@ public final class StateMachineCorruptionFault {
         if (!isCorrupted || sender.host() != victim) {
             return false;
         }
-        PeerMessage message;
-        try {
-            message = PeerCodec.decode(frame).message();
-        } catch (MalformedFrameException e) {
-            return false;
-        }
-        boolean would = message instanceof RaftMessage.InstallSnapshot piece
+        RaftMessage.InstallSnapshot piece = SimFrames.chunkOf(frame);
+        boolean would = piece != null
                 && sender.host().disk().names().stream()
                         .filter(name -> SimHost.isSnapshot(name)
                                 && SimHost.snapshotIndex(name)

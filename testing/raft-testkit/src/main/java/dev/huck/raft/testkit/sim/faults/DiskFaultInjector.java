@@ -9,6 +9,8 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimLog;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /** Injects disk faults. Only one disk at a time is damaged permanently, so that the cluster can keep its guarantees. */
@@ -79,8 +81,7 @@ final class DiskFaultInjector {
         boolean rots = true;
         if ((all ? !snapshots.isEmpty() : snapshots.size() > 1) && random.nextBoolean()) {
             for (String name : all ? snapshots : List.of(snapshots.get(random.nextInt(snapshots.size())))) {
-                world.trace(host.number(), "its file " + name + " rots");
-                host.disk().rot(name, 0, Integer.MAX_VALUE, random);
+                rotFile(host, name, random);
             }
         } else if (host.disk().durableNames("").contains("node")) {
             rotNodeFile(host, host.rottenCopy(random), random);
@@ -96,6 +97,21 @@ final class DiskFaultInjector {
             restartLater(host, random);
         }
         return rots;
+    }
+
+    /** Damages the snapshot that a host would send, if the host has another intact one. */
+    void rotNewestSnapshot(SimHost host, SimRandom random) {
+        if (host.isUp() && host.intactSnapshots().size() > 1 && operator.areOthersIntact(host)) {
+            rotFile(
+                    host,
+                    Collections.max(host.intactSnapshots(), Comparator.comparingLong(SimHost::snapshotIndex)),
+                    random);
+        }
+    }
+
+    private void rotFile(SimHost host, String name, SimRandom random) {
+        world.trace(host.number(), "its file " + name + " rots");
+        host.disk().rot(name, 0, Integer.MAX_VALUE, random);
     }
 
     private void rotNodeFile(SimHost host, int copy, SimRandom random) {
@@ -184,6 +200,15 @@ final class DiskFaultInjector {
      * survives somewhere. This is only done if all nodes can request entries from their peers.
      */
     boolean scatterRot(SimRandom random) {
+        return scatterRot(false, random);
+    }
+
+    /** Like {@link #scatterRot(SimRandom)}, but the neighbours of some damaged entries do not reveal their terms. */
+    void scatterRotAroundTermStart(SimRandom random) {
+        scatterRot(true, random);
+    }
+
+    private boolean scatterRot(boolean isAtTermStart, SimRandom random) {
         List<SimHost> hosts = cluster.hosts();
         long from = 0;
         long to = Long.MAX_VALUE;
@@ -205,8 +230,12 @@ final class DiskFaultInjector {
         }
         // Sometimes the damaged entries are adjacent, so that a node lacks the entry that follows the one that another
         // node lacks.
-        long distance = random.nextBoolean() ? 1 : (to - from) / hosts.size();
+        long distance = isAtTermStart || random.nextBoolean() ? 1 : (to - from) / hosts.size();
         long index = from + 1 + random.nextLong(to - from - distance * (hosts.size() - 1));
+        if (isAtTermStart) {
+            long start = termStart(hosts.get(0).log(), from + 1, to);
+            index = Math.max(from + 1, Math.min(start - random.nextInt(hosts.size()), to - hosts.size() + 1));
+        }
         for (SimHost host : hosts) {
             host.log().rot(index);
             world.trace(host.number(), "entry " + index + " of its log rots");
@@ -217,6 +246,15 @@ final class DiskFaultInjector {
             cluster.startIn(random.nextLong(1_000 * MILLI), host);
         }
         return true;
+    }
+
+    /** Returns the first entry in a range that has the term of the range's last entry. */
+    private static long termStart(SimLog log, long first, long last) {
+        long start = last;
+        while (start > first && log.get(start - 1).term() == log.get(last).term()) {
+            start--;
+        }
+        return start;
     }
 
     /** Whether all members of a node's configuration can be asked for entries. */

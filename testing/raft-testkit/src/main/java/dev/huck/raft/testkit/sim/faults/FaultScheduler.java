@@ -29,6 +29,7 @@ public final class FaultScheduler {
     private final NetworkPartitions partitions;
     private final LeaseStressScenarios leases;
     private final DiskFaultInjector disks;
+    private final CatchUpFaultInjector catchUps;
     private final GroupOperator groupOperator;
     private final ReplicaFaultInjector replicas;
     private final SimApplication application;
@@ -53,6 +54,7 @@ public final class FaultScheduler {
         this.spec = spec;
         this.operator = operator;
         this.partitions = new NetworkPartitions(world, cluster);
+        this.catchUps = new CatchUpFaultInjector(world, cluster, operator, partitions, disks);
         this.leases = new LeaseStressScenarios(world, cluster, operator, profile);
     }
 
@@ -125,6 +127,12 @@ public final class FaultScheduler {
             case ROT -> disks.rot(victim(random), random);
             case LOG_ROT -> disks.rotLog(victim(random), random);
             case SCATTERED_ROT -> disks.scatterRot(random);
+            case REPAIR_FAULT ->
+                random.nextInt(3) == 0
+                        ? catchUps.rotAroundNewTerm(random)
+                        : catchUps.disturbRepair(victim(random), random);
+            case CHUNK_FAULT -> catchUps.disturbTransfer(victim(random), random);
+            case REPLACEMENT -> operator.replaceVoter(random);
             case LOST_DISK -> operator.loseDisk(victim(random));
             case WALL_CLOCK -> jumpWallClocks(random);
             case MEMBERS -> operator.changeMembers(random);

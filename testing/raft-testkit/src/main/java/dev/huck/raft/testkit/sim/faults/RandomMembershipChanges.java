@@ -6,6 +6,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
+import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -18,6 +19,8 @@ import java.util.List;
  * expected configuration, and moves nodes to other addresses.
  */
 final class RandomMembershipChanges {
+    private static final long MILLI = 1_000_000L;
+
     private final SimWorld world;
     private final SimCluster cluster;
     private final SimOperator operator;
@@ -46,6 +49,54 @@ final class RandomMembershipChanges {
             return false;
         }
         return change(leader, core, random);
+    }
+
+    /** Replaces a voter by a waiting node; makes a random change if none waits, so that one may wait the next time. */
+    boolean replaceVoter(SimRandom random) {
+        SimHost leader = cluster.leader();
+        ConsensusView core = leader == null ? null : cluster.core(leader);
+        if (leader == null || core == null) {
+            return false;
+        }
+        List<SimHost> waiting = operator.waiting(core.configuration());
+        if (waiting.isEmpty()) {
+            change(leader, core, random);
+            return false;
+        }
+        SimHost comes = waiting.get(0);
+        List<Member> members = core.configuration().members();
+        String goes = members.get(random.nextInt(members.size())).nodeId();
+        disturbOnceAwaited(comes, random, 500);
+        StringBuilder text = new StringBuilder("is asked to replace " + goes + " by " + comes.nodeId());
+        return ask(
+                leader,
+                core,
+                MembershipChange.builder().addVoter(comes.address()).remove(goes),
+                text,
+                random);
+    }
+
+    private void disturbOnceAwaited(SimHost host, SimRandom random, int retriesLeft) {
+        SimHost leader = cluster.leader();
+        ConsensusView core = leader == null ? null : cluster.core(leader);
+        if (leader == null || core == null || !cluster.areFaultsActive() || retriesLeft == 0) {
+            return;
+        }
+        boolean isAwaited = core.configuration().members().stream()
+                .anyMatch(member ->
+                        member.nodeId().equals(host.nodeId()) && member.votingStatus() == VotingStatus.AWAITED);
+        if (!isAwaited || !cluster.addresses().areAllAddressesCurrent(core)) {
+            world.scheduleIn(
+                    MILLI,
+                    SimEvent.EventType.FAULT,
+                    host.number(),
+                    () -> disturbOnceAwaited(host, random, retriesLeft - 1));
+        } else if (random.nextBoolean()) {
+            cluster.addresses().move(host, random);
+        } else {
+            StringBuilder text = new StringBuilder("is asked not to wait for " + host.nodeId() + " any more");
+            ask(leader, core, MembershipChange.builder().demote(host.nodeId()), text, random);
+        }
     }
 
     private boolean change(SimHost leader, ConsensusView core, SimRandom random) {

@@ -75,8 +75,11 @@ public final class SimOperator {
     }
 
     boolean takeSnapshot(SimRandom random) {
-        SimHost host = any(random);
-        SimProcess process = host.process();
+        return takeSnapshot(any(random));
+    }
+
+    boolean takeSnapshot(@Nullable SimHost host) {
+        SimProcess process = host == null ? null : host.process();
         if (process != null) {
             process.allowSnapshots();
         }
@@ -198,19 +201,20 @@ public final class SimOperator {
 
     /** Makes the next membership change: adds a node that is not a member, or makes a random change. */
     boolean changeMembers(SimRandom random) {
+        return repairMembership() || (mayChangeMembers() && walk.step(random));
+    }
+
+    /** Replaces a voter by a node that waits to be added, and disturbs that change. */
+    boolean replaceVoter(SimRandom random) {
+        return !repairMembership() && mayChangeMembers() && walk.replaceVoter(random);
+    }
+
+    private boolean mayChangeMembers() {
         // While a state machine is corrupted, the membership must not change, because only the agreeing majority
-        // identifies the corrupted node.
-        if (repairMembership()) {
-            return true;
-        }
-        if (cluster.corruption().affectsAnyHost()) {
-            return false;
-        }
-        // A leader does not know about hidden damage, and would accept a change after which the damaged node is needed.
-        if (cluster.hosts().stream().anyMatch(host -> host.isDamaged() || host.hasPendingFailure())) {
-            return false;
-        }
-        return walk.step(random);
+        // identifies the corrupted node. A leader does not know about hidden damage, and would accept a change after
+        // which the damaged node is needed.
+        return !cluster.corruption().affectsAnyHost()
+                && cluster.hosts().stream().noneMatch(host -> host.isDamaged() || host.hasPendingFailure());
     }
 
     /** Returns the hosts whose nodes wait to be added. */

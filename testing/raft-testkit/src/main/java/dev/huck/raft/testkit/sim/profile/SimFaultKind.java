@@ -116,6 +116,13 @@ public enum SimFaultKind {
             5_000,
             20_000,
             "disk: a different synced entry is damaged on each node, and all restart"),
+    /** Another fault hits a node whose log is under repair, or adjacent entries of two terms become unreadable. */
+    REPAIR_FAULT(
+            RateUnit.EVERY,
+            0.1,
+            3_000,
+            8_000,
+            "disk: a second fault during the repair of a log, or damage where a term begins"),
     /** All hosts lose power at once, at the end of the faults. */
     RACK_CUT(RateUnit.SHARE, 0.4, 1, 1, "disk: at the end all nodes lose power at once; only below durability HIGH"),
 
@@ -145,6 +152,20 @@ public enum SimFaultKind {
             5_000,
             30_000,
             "membership: all nodes are stopped, and restart at new addresses, knowing only one of them"),
+    /** A voter is replaced, and the change is disturbed while it waits for the new node. */
+    REPLACEMENT(
+            RateUnit.EVERY,
+            0.05,
+            1_000,
+            3_000,
+            "membership: a voter's replacement moves before it has caught up, or the change is cancelled"),
+    /** A fault hits the sender or the receiver of a snapshot during the transfer. */
+    CHUNK_FAULT(
+            RateUnit.EVERY,
+            0.1,
+            3_000,
+            8_000,
+            "snapshot: during a transfer the file is damaged, or the receiver is cut off or can't write"),
     /** Snapshots are requested at random times. */
     SNAPSHOT(RateUnit.EVERY, 0.5, 3_000, 20_000, "snapshot: a snapshot is requested at a random time"),
     /** The leader is asked to transfer leadership. */
@@ -276,6 +297,7 @@ public enum SimFaultKind {
         return switch (this) {
             case GROUP_CHANGE, GROUP_REPLICA, GROUP_LAG, GROUP_FOLDER, GROUP_STALL, ZONE_OUTAGE -> hasGroups;
             case STRANGER, OLD_COPY, MACHINE_ERROR, WRONG_BUILD, BIT_FLIP, CORE, DISK_STATE -> !hasGroups;
+            case REPAIR_FAULT, REPLACEMENT, CHUNK_FAULT -> !hasGroups;
             default -> true;
         };
     }
