@@ -23,7 +23,7 @@ class HuckSimTest {
     @TempDir
     private Path folder;
 
-    private record CliResult(int code, List<String> lines) {
+    record CliResult(int code, List<String> lines) {
         String last() {
             return lines.get(lines.size() - 1);
         }
@@ -33,7 +33,7 @@ class HuckSimTest {
         }
     }
 
-    private static CliResult run(String... arguments) {
+    static CliResult run(String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         CommandLine line = HuckSim.commandLine(out);

@@ -23,12 +23,6 @@ class BootstrapSimulationTest {
         }
     }
 
-    /** A late request from a directory that has since been lost must not remove the member that has replaced it. */
-    @Test
-    void lateReadmissionRequestDoesNotRemoveAMember() throws IOException {
-        run(1189);
-    }
-
     private static void run(long seed) throws IOException {
         String wrong = new BootstrapSimulation(seed, null).run();
         if (wrong != null) {

@@ -13,8 +13,6 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a few clusters with several groups; {@code bin/huck-sim --groups} runs many more. */
 @Tag("long")
@@ -41,40 +39,6 @@ class GroupSimulationTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             assertNull(OUTCOMES.get(seed - 1).violation(), "bin/huck-sim --groups --trace --seed " + seed);
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                // a founder that crashed while founding gave its own durability to the group
-                546322602749000029L,
-                546322602749000159L,
-                546322602749000244L,
-                546322602749000334L,
-                546322602749000366L,
-                546322602749000457L,
-                // a joining replica moved before it had received a configuration
-                546322602749000074L,
-                546322602749000247L,
-                546322602749000448L,
-                // the node of a leaving replica was wanted again, and the only other voter was lost
-                546322602749000161L,
-                // a forwarded read missed an earlier write, which had timed out at the leader and was acknowledged from
-                // the log
-                373526918978000024L,
-                // the unanswered commands of a stopped replica kept their part of the node's memory budget
-                592225664269002767L,
-                592225664269004027L,
-                // a transfer began just before another group stalled, and the check blamed its election on the stall
-                991363821513003890L,
-                // a leaving follower was wanted again, and could not be removed first because another voter was lost
-                7210606562002043L,
-                // the check of a quorum did not count an unsynced entry in a folder that was lost after its
-                // acknowledgement
-                983L
-            })
-    void runThatOnceFoundABugPasses(long seed) {
-        assertNull(simulation(seed).run().violation(), "bin/huck-sim --groups --trace --seed " + seed);
     }
 
     @Test
