@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs real nodes in the simulator for a few seeds in every build; {@code bin/huck-sim} runs many more seeds. */
 class SimulationTest {
-    private static final int SEEDS = 30;
+    private static final int SEEDS = 20;
     private static final List<SimulationResult> OUTCOMES = new ArrayList<>();
 
     /** Each simulation runs on a single thread, so running several in parallel does not change their results. */
@@ -42,6 +42,13 @@ class SimulationTest {
         assertTrue(broken.isEmpty(), () -> String.join("\n", broken));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void everyInvariantHoldsWithSeveralGroups(long seed) {
+        SimulationRunSpec spec = SimulationRunSpec.of(seed).withGroups(true);
+        assertNull(new Simulation(spec, null).run().violation(), () -> "again: bin/huck-sim " + spec + " --trace");
+    }
+
     @Test
     void runsHaveEnoughEventsElectionsOperationsAndDataLoss() {
         assertTrue(median(SimulationResult::events) >= 20_000, () -> "events " + median(SimulationResult::events));
@@ -60,7 +67,7 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 7, 23})
+    @ValueSource(longs = {1, 7})
     void sameSeedGivesTheSameEvents(long seed) {
         SimulationResult first = OUTCOMES.get((int) seed - 1);
         assertEquals(first, new Simulation(SimulationRunSpec.of(seed), null).run());

@@ -7,9 +7,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the packages of the test kit have no dependency cycles. */
+@Tag("ci")
 class TestkitPackageCyclesTest {
     @Test
     void packagesHaveNoDependencyCycles() {

@@ -28,14 +28,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("ci")
 class StormTest {
     /** A correct state machine that counts words. */
-    private static class WordCountMachine implements Machine {
+    static class WordCountMachine implements Machine {
         final Map<String, Long> counts = new TreeMap<>();
 
         @Override
@@ -72,7 +74,7 @@ class StormTest {
         }
     }
 
-    private static Command words(RandomGenerator random) {
+    static Command words(RandomGenerator random) {
         int kind = random.nextInt(10);
         return kind == 0
                 ? Command.of("dump")

@@ -9,6 +9,7 @@ import dev.huck.raft.testkit.sim.Simulation;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ class SimulationRunSpecTest {
     }
 
     @Test
+    @Tag("ci")
     void excludedKindsOfFaultsAreNotInjected() {
         Simulation quiet = new Simulation(SimulationRunSpec.of(5).withFaults(Set.of()), null);
         quiet.run();
@@ -48,6 +50,7 @@ class SimulationRunSpecTest {
     }
 
     @Test
+    @Tag("ci")
     void omittingSomeFaultsDoesNotChangeTheOtherFaults() {
         Simulation all = new Simulation(SimulationRunSpec.of(5), null);
         all.run();
