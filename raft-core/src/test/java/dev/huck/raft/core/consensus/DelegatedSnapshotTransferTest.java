@@ -49,8 +49,8 @@ class DelegatedSnapshotTransferTest {
     }
 
     private void saveSnapshot() {
-        for (int i = 0; i < 2000; i++) {
-            cluster.propose(leader, "x" + i);
+        for (int i = 0; i < 4; i++) {
+            cluster.propose(leader, "x".repeat(20_000)); // The log is compacted in steps of 64 KiB.
             cluster.deliverAll();
         }
         covered = leader.runningRaft().last();

@@ -67,8 +67,8 @@ class InstallSnapshotTest {
         ScriptedNode behind = three.host(leader.id % 3 + 1);
         three.cutOff.add(behind.id);
         three.run(2_000); // Wait until the leader counts the node as unresponsive.
-        for (int i = 0; i < 2_000; i++) {
-            three.propose(leader, "x" + i);
+        for (int i = 0; i < 4; i++) {
+            three.propose(leader, "x".repeat(20_000)); // The log is compacted in steps of 64 KiB.
             three.deliverAll();
         }
         leader.step(new RaftEvent.SnapshotSaved(leader.runningRaft().last()));
