@@ -1,13 +1,14 @@
 package dev.huck.raft.core.consensus.invariant;
 
+import static dev.huck.raft.core.consensus.invariant.FakeConsensusView.ONE_TO_THREE;
+import static dev.huck.raft.core.consensus.invariant.FakeConsensusView.configurationAt;
+import static dev.huck.raft.core.consensus.invariant.FakeConsensusView.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,54 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a node's own invariant checks report each violation, and do not report similar but legal behaviour. */
 class SingleNodeInvariantCheckerTest {
-    private static final Configuration ONE_TO_THREE = configuration(1, VotingStatus.VOTER);
-
     private final List<String> found = new ArrayList<>();
     private final SingleNodeInvariantChecker invariants =
             new SingleNodeInvariantChecker((invariant, message) -> found.add(invariant));
-
-    private record FakeConsensusView(
-            Role role,
-            long term,
-            long vote,
-            long commitIndex,
-            LogPosition base,
-            Configuration configuration,
-            long... terms)
-            implements ConsensusView {
-        @Override
-        public long storeId() {
-            return 1;
-        }
-
-        @Override
-        public LogPosition last() {
-            return terms.length == 0 ? base : new LogPosition(base.index() + terms.length, terms[terms.length - 1]);
-        }
-
-        @Override
-        public long termAt(long index) {
-            if (index == base.index()) {
-                return base.term();
-            }
-            return index < base.index() || index > last().index() ? 0 : terms[(int) (index - base.index() - 1)];
-        }
-    }
-
-    private static Configuration configuration(long index, VotingStatus first) {
-        return new Configuration(
-                index,
-                List.of(member(1, first), member(2, VotingStatus.VOTER), member(3, VotingStatus.VOTER)),
-                Configuration.Settings.DEFAULT);
-    }
-
-    private static Member member(long store, VotingStatus voting) {
-        return new Member(store, "n" + store, "h:" + store, voting, SupportedVersions.CURRENT);
-    }
-
-    private static FakeConsensusView core(Role role, long term, long commit, long... terms) {
-        return new FakeConsensusView(role, term, 1, commit, LogPosition.START, ONE_TO_THREE, terms);
-    }
 
     private void expect(String... expected) {
         assertEquals(List.of(expected), found);
@@ -140,7 +96,7 @@ class SingleNodeInvariantCheckerTest {
 
     @Test
     void removedLeaderThatKeepsLeadingIsReported() {
-        Configuration without = configuration(2, VotingStatus.LEARNER);
+        Configuration without = configurationAt(2, VotingStatus.LEARNER);
         invariants.checkAfterSteps(new FakeConsensusView(Role.LEADER, 3, 1, 1, LogPosition.START, without, 3, 3));
         expect();
         invariants.checkAfterSteps(new FakeConsensusView(Role.LEADER, 3, 1, 2, LogPosition.START, without, 3, 3));
@@ -156,6 +112,72 @@ class SingleNodeInvariantCheckerTest {
         expect();
         invariants.truncated(core(Role.FOLLOWER, 5, 10), 10);
         expect("committed entries stay");
+    }
+
+    @Test
+    void commitIndexThatDecreasesOrPassesTheEndOfTheLogIsReported() {
+        invariants.checkAfterSteps(core(Role.FOLLOWER, 3, 2, 3, 3));
+        expect();
+        invariants.checkAfterSteps(core(Role.FOLLOWER, 3, 1, 3, 3));
+        expect("monotonic progress");
+        invariants.checkAfterSteps(core(Role.FOLLOWER, 3, 2, 3));
+        expect("monotonic progress");
+    }
+
+    @Test
+    void leaderThatReplacesItsLastEntryIsReported() {
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 0, 2, 2));
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 0, 2, 2));
+        expect();
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 0, 2, 3));
+        expect("leader append-only");
+    }
+
+    @Test
+    void leaderMayCompactItsLog() {
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 1, 3));
+        invariants.checkAfterSteps(new FakeConsensusView(Role.LEADER, 3, 1, 2, new LogPosition(2, 3), ONE_TO_THREE));
+        expect();
+    }
+
+    @Test
+    void membershipChangeBeforeTheLeadersFirstCommitIsReported() {
+        invariants.checkAfterSteps(core(Role.FOLLOWER, 2, 1, 2));
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 1, 2, 3));
+        invariants.checkAfterSteps(leader(1, configurationAt(3, VotingStatus.VOTER), 2, 3, 3));
+        expect("no change before an own entry");
+    }
+
+    @Test
+    void membershipChangeBeforeThePreviousOneIsCommittedIsReported() {
+        invariants.checkAfterSteps(core(Role.LEADER, 3, 1, 3));
+        invariants.checkAfterSteps(leader(1, configurationAt(2, VotingStatus.VOTER), 3, 3));
+        invariants.checkAfterSteps(leader(1, configurationAt(2, VotingStatus.VOTER), 3, 3));
+        expect();
+        invariants.checkAfterSteps(leader(1, configurationAt(3, VotingStatus.VOTER), 3, 3, 3));
+        expect("one change at a time");
+    }
+
+    @Test
+    void configurationFromAnEarlierTermIsNotAChangeByTheNewLeader() {
+        invariants.checkAfterSteps(core(Role.FOLLOWER, 2, 0, 2));
+        invariants.checkAfterSteps(leader(0, configurationAt(2, VotingStatus.VOTER), 2, 2, 3));
+        expect();
+    }
+
+    @Test
+    void outgoingLeaderMayLeadUntilTheFinalConfigurationIsCommitted() {
+        invariants.checkAfterSteps(leader(2, configurationAt(2, VotingStatus.OUTGOING), 3, 3));
+        Configuration without = ONE_TO_THREE.without(1).at(3);
+        invariants.checkAfterSteps(leader(2, without, 3, 3, 3));
+        expect();
+        invariants.checkAfterSteps(leader(3, without, 3, 3, 3));
+        expect("a removed leader goes");
+    }
+
+    /** Returns the leader of term 3. */
+    private static FakeConsensusView leader(long commit, Configuration configuration, long... terms) {
+        return new FakeConsensusView(Role.LEADER, 3, 1, commit, LogPosition.START, configuration, terms);
     }
 
     @Test
