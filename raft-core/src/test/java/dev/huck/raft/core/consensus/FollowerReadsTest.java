@@ -1,12 +1,16 @@
 package dev.huck.raft.core.consensus;
 
+import static dev.huck.raft.core.consensus.ScriptedRaftCluster.SETTINGS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
 import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -139,5 +143,75 @@ class FollowerReadsTest {
         leader.step(new RaftEvent.MessageReceived(new ReadIndexRequest(
                 follower.id, leader.id, leader.runningRaft().term() - 1, 5)));
         assertTrue(cluster.network.isEmpty());
+    }
+
+    @Test
+    void replyOfAnotherTermConfirmsNoRead() {
+        follower.step(new RaftEvent.Read(1, true));
+        ReadIndexRequest request = (ReadIndexRequest) cluster.network.removeLast();
+        cluster.deliver(new ReadIndexReply(leader.id, follower.id, request.term() - 1, request.token(), 1));
+        assertTrue(ready().isEmpty());
+    }
+
+    @Test
+    void requestIsRepeatedUnchangedAfterExactlyOneHeartbeatInterval() {
+        follower.step(new RaftEvent.Read(1, true));
+        RaftMessage request = cluster.network.removeLast();
+        cluster.now += SETTINGS.heartbeatNanos() - 1;
+        assertEquals(cluster.now + 1, follower.runningRaft().deadline());
+        follower.step(new RaftEvent.Tick());
+        assertFalse(cluster.network.contains(request));
+        cluster.now++;
+        follower.step(new RaftEvent.Tick());
+        assertTrue(cluster.network.contains(request));
+    }
+
+    @Test
+    void leaderAtItsLimitOfPendingReadsOnlyReplacesRequestsThatAlreadyWait() {
+        long other = 6 - leader.id - follower.id;
+        long term = leader.runningRaft().term();
+        leader.step(new RaftEvent.Read(0, false)); // The following reads wait for this one's heartbeat round.
+        cluster.deliver(new ReadIndexRequest(follower.id, leader.id, term, 1));
+        for (int batch = 2; batch < ReadIndex.MAX_PENDING_READS; batch++) {
+            leader.runningRaft().step(cluster.now, new RaftEvent.Read(batch, false));
+        }
+        cluster.deliver(new ReadIndexRequest(other, leader.id, term, 2));
+        cluster.deliver(new ReadIndexRequest(follower.id, leader.id, term, 3));
+        List<Long> tokens = new ArrayList<>();
+        cluster.drop = message -> message instanceof ReadIndexReply reply && tokens.add(reply.token());
+        cluster.deliverAll();
+        assertEquals(List.of(3L), tokens);
+    }
+
+    @Test
+    void everyReadIsRejectedWhileTheNodeKnowsNoLeader() {
+        follower.crash();
+        follower.start();
+        follower.step(new RaftEvent.Read(1, true));
+        follower.step(new RaftEvent.Read(2, true));
+        assertEquals(
+                List.of(
+                        new RaftEffect.Rejected(1, RejectionReason.NOT_LEADER),
+                        new RaftEffect.Rejected(2, RejectionReason.NOT_LEADER)),
+                follower.effectsOfType(RaftEffect.Rejected.class));
+    }
+
+    @Test
+    void leaderIsConfirmingReadsFromAFollowersRequestUntilAQuorumHasAnswered() {
+        assertFalse(leader.runningRaft().confirmsReads());
+        cluster.deliver(new ReadIndexRequest(
+                follower.id, leader.id, leader.runningRaft().term(), 1));
+        assertTrue(leader.runningRaft().confirmsReads());
+        assertEquals(1, leader.runningRaft().memoryUsage().reads());
+        cluster.deliverAll();
+        assertFalse(leader.runningRaft().confirmsReads());
+    }
+
+    @Test
+    void soleVoterConfirmsALearnersReadAtOnce() {
+        ScriptedRaftCluster alone = ScriptedRaftCluster.of(1).start();
+        Raft raft = alone.host(1).runningRaft();
+        alone.deliver(new ReadIndexRequest(2, 1, raft.term(), 7));
+        assertEquals(List.of(new ReadIndexReply(1, 2, raft.term(), 7, raft.commitIndex())), List.copyOf(alone.network));
     }
 }
