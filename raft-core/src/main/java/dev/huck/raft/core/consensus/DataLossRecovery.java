@@ -137,7 +137,7 @@ final class DataLossRecovery {
     }
 
     private void end() {
-        if (isActive() && !ending) {
+        if (!ending) {
             ending = true;
             raft.outbox.add(new RaftEffect.EndRecovery());
         }
@@ -276,7 +276,7 @@ final class DataLossRecovery {
 
     private void decide() {
         Map<Long, RecoveryQueryReply> first = previousAnswers;
-        if (!isComplete() || (first == null && !raft.configuration().isSoleVoter(raft.self))) {
+        if (first == null || !isComplete()) {
             return;
         }
         LongPredicate remembers = voter -> voter != raft.self && hasKeptItsLog(voter, first);
@@ -318,8 +318,8 @@ final class DataLossRecovery {
         return found;
     }
 
-    private boolean hasKeptItsLog(long voter, @Nullable Map<Long, RecoveryQueryReply> first) {
-        RecoveryQueryReply earlier = first == null ? null : first.get(voter);
+    private boolean hasKeptItsLog(long voter, Map<Long, RecoveryQueryReply> first) {
+        RecoveryQueryReply earlier = first.get(voter);
         RecoveryQueryReply later = answers.get(voter);
         return earlier == null
                 || later == null
