@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.testing.FakeWriteRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,47 +74,5 @@ final class BlockedCommandOrderKeeperTest {
         assertFalse(reorderer.tryHold(new FakeWriteRequest(2, ClientRequest.NO_RANK)));
         assertFalse(reorderer.wouldBeOvertakenBy(new FakeWriteRequest(2, ClientRequest.NO_RANK)));
         assertTrue(reorderer.wouldBeOvertakenBy(new FakeWriteRequest(1, ClientRequest.NO_RANK)));
-    }
-
-    private record FakeWriteRequest(long connection, long rank) implements ClientRequest {
-        @Override
-        public boolean isWrite() {
-            return true;
-        }
-
-        @Override
-        public Command command() {
-            return Command.of("pop");
-        }
-
-        @Override
-        public Consistency consistency() {
-            return null;
-        }
-
-        @Override
-        public long minIndex() {
-            return 0;
-        }
-
-        @Override
-        public long cost() {
-            return 0;
-        }
-
-        @Override
-        public long term() {
-            return 0;
-        }
-
-        @Override
-        public boolean isForwarded() {
-            return false;
-        }
-
-        @Override
-        public Command takeOutgoing() {
-            return null;
-        }
     }
 }

@@ -100,4 +100,13 @@ final class BlockedCommandReplyCacheTest {
         assertSame(answer, missing.get(0));
         assertArrayEquals(unknown(), missing.get(1).reply());
     }
+
+    @Test
+    void firstReplyToABlockedCommandIsNeverReplaced() {
+        cache.waits(4, CLIENT, 77);
+        ForwardedReply first = new ForwardedReply(4, 9, new byte[] {1});
+        cache.answered(first);
+        cache.answered(new ForwardedReply(4, 10, new byte[] {2}));
+        assertEquals(List.of(first), cache.answersToResend(expected(5, List.of(4L), List.of())));
+    }
 }

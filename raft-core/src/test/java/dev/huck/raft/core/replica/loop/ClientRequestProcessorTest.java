@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
@@ -12,19 +13,24 @@ import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClientRequestProcessorTest {
     private static final long MILLIS = 1_000_000L;
 
     private final CommandProcessingFixture shell;
+    private final Raft raft;
     private final ClientRequestProcessor requests;
 
     ClientRequestProcessorTest() throws IOException {
@@ -37,7 +43,7 @@ final class ClientRequestProcessorTest {
                 0,
                 LogPosition.START,
                 ConsensusLimits.DEFAULT);
-        Raft raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.manualThread.now());
+        raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.manualThread.now());
         requests = new ClientRequestProcessor(
                 new ProcessResources(
                         shell.environment,
@@ -85,5 +91,25 @@ final class ClientRequestProcessorTest {
         requests.refresh();
         requests.readReady(new RaftEffect.ReadReady(-2, 0));
         assertEquals(":0", reads(0).received());
+    }
+
+    @Test
+    void stoppedNodeDoesNotRequestTheCommitIndexAgain() {
+        requests.refresh();
+        requests.stop();
+        requests.rejected(new RaftEffect.Rejected(-1, RejectionReason.NOT_LEADER));
+        raft.effects();
+        requests.refresh();
+        shell.manualThread.advanceTime(200 * MILLIS);
+        assertEquals(List.of(), raft.effects());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRANSFERRING, -BUSY leadership is being handed over", "BUSY, -BUSY too many commands"})
+    void writeThatTheLeaderRejectsIsAnsweredWithTheReason(RejectionReason reason, String error) {
+        TestClient client = shell.connect().send("inc");
+        requests.refuse(List.of(shell.loop.take()), reason);
+        String reply = client.received();
+        assertTrue(reply.startsWith(error), reply);
     }
 }

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import dev.huck.raft.core.consensus.RaftStateLoader;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
+import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +37,10 @@ class DataLossErrorsTest {
     void otherFailuresAreReturnedUnchanged() {
         Throwable failure = new AssertionError("two leaders");
         assertSame(failure, DataLossErrors.explain(failure));
+    }
+
+    @Test
+    void failureWithOtherCausesDoesNotMeanThatTheNodeIsAheadOfItsLeader() {
+        assertFalse(DataLossErrors.isAheadOfLeader(new IllegalStateException(new IOException("no disk"))));
     }
 }

@@ -3,41 +3,47 @@ package dev.huck.raft.core.replica.loop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.testing.DelegatingLogStore;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests when the log is synced, using a manually advanced clock. */
 class LogWriterTest {
     private final ManualEventThread thread = new ManualEventThread();
     private final List<Long> syncedAfterMillis = new ArrayList<>();
+    private final List<RaftEvent> events = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final LogStore store = new DelegatingLogStore(new MemoryLogStore()) {
         @Override
         public void append(List<LogEntry> entries) throws IOException {
-            if (isFull) {
-                throw new IOException("planned");
+            if (appendFailure instanceof IOException failure) {
+                throw failure;
+            } else if (appendFailure instanceof RuntimeException failure) {
+                throw failure;
             }
             diskBusyNanos += appendNanos;
             super.append(entries);
@@ -65,26 +71,12 @@ class LogWriterTest {
     private long diskBusyNanos;
 
     private long appendNanos;
-    private boolean isFull;
+    private Exception appendFailure;
     private long written;
     private NodeFile file;
 
     private LogWriter writer(Durability level) throws IOException {
-        NodeRecord record = new NodeRecord(
-                7,
-                "n",
-                9,
-                "host:1",
-                new HardState(1, 9),
-                new DataDirectoryIncarnation(1, 2),
-                true,
-                true,
-                false,
-                DataLossCause.NONE,
-                NodeRecord.ALL,
-                "boot",
-                level,
-                Map.of());
+        NodeRecord record = LogWriterFixture.record(level);
         file = NodeFile.open(world.disk());
         file.write(record);
         return new LogWriter(
@@ -92,7 +84,7 @@ class LogWriterTest {
                 store,
                 file,
                 record,
-                event -> {},
+                events::add,
                 failures::add,
                 metrics,
                 new DiskBudget(world, Options.builder().build(), new ManualEventThread()).newReplica());
@@ -175,9 +167,48 @@ class LogWriterTest {
         write(writer);
         pass(10_000);
         write(writer);
-        isFull = true;
+        appendFailure = new IOException("planned");
         write(writer);
         assertEquals(1, failures.size());
         assertEquals(2, file.record().trusted());
+    }
+
+    static List<Arguments> appendFailures() {
+        return List.of(
+                Arguments.of(new UncheckedIOException(new IOException("planned")), DataLossCause.POWER),
+                Arguments.of(new HuckException.StorageFailed("ERR planned", null), DataLossCause.POWER),
+                Arguments.of(new IllegalStateException("planned"), DataLossCause.NONE));
+    }
+
+    @ParameterizedTest
+    @MethodSource("appendFailures")
+    void onlyAFailureOfTheDiskIsRecordedAsAPossibleLoss(Exception failure, DataLossCause recorded) throws IOException {
+        LogWriter writer = writer(Durability.LOW);
+        appendFailure = failure;
+        write(writer);
+        assertEquals(List.of(failure), failures);
+        assertEquals(recorded, file.record().loss());
+    }
+
+    @Test
+    void scheduledSyncIsSkippedAfterAFailedWrite() throws IOException {
+        LogWriter writer = writer(Durability.MEDIUM);
+        write(writer);
+        appendFailure = new IOException("planned");
+        write(writer);
+        pass(1_000);
+        assertEquals(List.of(), syncedAfterMillis);
+        assertEquals(List.of(new RaftEvent.Persisted(1)), events);
+    }
+
+    @Test
+    void readOfCompactedEntriesReturnsNone() throws IOException {
+        LogWriter writer = writer(Durability.HIGH);
+        write(writer);
+        write(writer);
+        writer.write(new RaftEffect.Persist(3, null, null, 0, List.of(), 1, false));
+        writer.read(new RaftEffect.ReadEntries(7, 1, 1 << 20));
+        thread.run();
+        assertEquals(new RaftEvent.EntriesRead(7, List.of()), events.get(events.size() - 1));
     }
 }

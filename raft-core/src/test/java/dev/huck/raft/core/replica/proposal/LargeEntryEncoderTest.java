@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.FakeWriteRequest;
 import dev.huck.raft.core.testing.ManualEventThread;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class LargeEntryEncoderTest {
     private final List<byte[]> admitted = new ArrayList<>();
     private final LargeEntryEncoder entries = new LargeEntryEncoder(() -> files, loop::execute, this::admit);
     private List<CommandOrigin> origins = List.of();
+    private boolean compresses;
 
     LargeEntryEncoderTest() throws IOException {
         CommandProcessingFixture shell = new CommandProcessingFixture();
@@ -33,7 +35,7 @@ final class LargeEntryEncoderTest {
     /** Imitates the event loop: proposes the first write as soon as its entry is encoded. */
     private void admit() {
         while (!writes.isEmpty()) {
-            byte[] entry = entries.take(List.of(writes.get(0)), List.of(command(writes.get(0))), origins, false);
+            byte[] entry = entries.take(List.of(writes.get(0)), List.of(command(writes.get(0))), origins, compresses);
             if (entry == null) {
                 return;
             }
@@ -91,5 +93,30 @@ final class LargeEntryEncoderTest {
         loop.run();
         assertEquals(1, admitted.size());
         assertArrayEquals(LogEntryCodec.commands(0, 0, List.of(command)), admitted.get(0));
+    }
+
+    @Test
+    void compressedEntryIsDiscardedIfCompressionEndsDuringTheEncoding() {
+        Command command = Command.of("set", (Object) new byte[20_000]);
+        writes.clear();
+        writes.add(new FakeWriteRequest(1, ClientRequest.NO_RANK, command));
+        compresses = true;
+        admit();
+        compresses = false;
+        admit();
+        files.run();
+        loop.run();
+        assertEquals(1, admitted.size());
+        assertArrayEquals(LogEntryCodec.commands(0, 0, List.of(command)), admitted.get(0));
+    }
+
+    @Test
+    void encoderIsIdleOnceItsEntryIsTaken() {
+        writes.remove(1);
+        admit();
+        assertEquals(writes, entries.encodingWrites());
+        files.run();
+        loop.run();
+        assertEquals(List.of(), entries.encodingWrites());
     }
 }

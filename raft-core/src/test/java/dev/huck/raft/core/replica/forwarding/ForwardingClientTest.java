@@ -1,0 +1,121 @@
+package dev.huck.raft.core.replica.forwarding;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ReplicationErrors;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
+import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
+import dev.huck.raft.core.model.message.ForwardingMessage.LinkClosed;
+import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
+import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
+import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.FakeWriteRequest;
+import dev.huck.raft.core.testing.ScriptedRaftDriver;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ForwardingClientTest {
+    private static final long LEADER = 2;
+    private static final long LINK = 7;
+
+    private final CommandProcessingFixture shell = new CommandProcessingFixture();
+    private final ScriptedRaftDriver driver = new ScriptedRaftDriver();
+    private final Raft raft = driver.started(VotingStatus.VOTER, VotingStatus.VOTER, VotingStatus.VOTER);
+    private final List<ForwardingMessage> sent = new ArrayList<>();
+    private final List<String> outcomes = new ArrayList<>();
+    private final ForwardingClient client = new ForwardingClient(
+            shell.environment,
+            Options.builder().build(),
+            raft,
+            sent::add,
+            new OutcomeRecorder(),
+            new BatchExecutor(shell.manualThread, Runnable::run));
+    private final long nonce;
+
+    /** Makes the node a follower that has one write without an origin, and has asked its leader for a link. */
+    ForwardingClientTest() throws IOException {
+        driver.step(
+                raft,
+                new RaftEvent.MessageReceived(new RaftMessage.Append(LEADER, 1, 1, 1, 1, raft.last(), List.of(), 0)));
+        client.add(new FakeWriteRequest(1, ClientRequest.NO_RANK), 0);
+        client.flush();
+        nonce = ((OpenLink) sent.remove(0)).nonce();
+    }
+
+    private final class OutcomeRecorder implements ForwardingClient.Listener {
+        @Override
+        public void relayReply(ClientRequest request, long index, byte[] reply) {
+            outcomes.add(reply.length == 0 ? "blocked" : "answered");
+        }
+
+        @Override
+        public void fail(List<ClientRequest> requests, String error) {
+            requests.forEach(request -> outcomes.add(error));
+        }
+
+        @Override
+        public void refuse(List<ClientRequest> requests, RejectionReason reason) {
+            requests.forEach(request -> outcomes.add("refused"));
+        }
+
+        @Override
+        public void resolveFromLog(List<ClientRequest> requests, long term) {
+            requests.forEach(request -> outcomes.add("resolved from the log"));
+        }
+
+        @Override
+        public List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
+            return requests;
+        }
+    }
+
+    private void openLink(long from) {
+        client.opened(new LinkOpened(from, 1, nonce, LINK));
+        client.flush();
+    }
+
+    @Test
+    void onlyTheLeaderCanOpenTheLink() {
+        openLink(3);
+        assertEquals(List.of(), sent);
+        openLink(LEADER);
+        assertEquals(LINK, assertInstanceOf(CommandBatch.class, sent.get(0)).link());
+    }
+
+    @Test
+    void messagesAboutLinkZeroDoNotDisturbALinkThatIsBeingOpened() {
+        client.answered(new ReplyBatch(LEADER, 1, 0, List.of(new ForwardedReply(0, 0, new byte[] {1}))));
+        client.closed(new LinkClosed(LEADER, 1, 0, Long.MAX_VALUE));
+        openLink(LEADER);
+        assertEquals(LINK, assertInstanceOf(CommandBatch.class, sent.get(0)).link());
+        assertEquals(List.of(), outcomes);
+    }
+
+    @Test
+    void writeWithoutAnOriginHasAnUnknownOutcomeWhenTheLinkIsLost() {
+        openLink(LEADER);
+        client.closed(new LinkClosed(LEADER, 1, LINK, Long.MAX_VALUE));
+        assertEquals(List.of(ReplicationErrors.UNKNOWN), outcomes);
+    }
+
+    @Test
+    void blockedWriteIsResolvedFromTheLogEvenWithoutAnOrigin() {
+        openLink(LEADER);
+        client.answered(new ReplyBatch(LEADER, 1, LINK, List.of(new ForwardedReply(0, 5, new byte[0]))));
+        client.closed(new LinkClosed(LEADER, 1, LINK, Long.MAX_VALUE));
+        assertEquals(List.of("blocked", "resolved from the log"), outcomes);
+    }
+}

@@ -1,0 +1,116 @@
+package dev.huck.raft.core.replica.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
+import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
+import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
+import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
+import dev.huck.raft.core.model.message.ForwardingMessage.LinkClosed;
+import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
+import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
+import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
+import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
+import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
+import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.TransportMessage.TransportReply;
+import dev.huck.raft.core.model.message.TransportMessage.TransportRequest;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.testing.ManualCluster;
+import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+final class PeerMessageRouterTest {
+    private final ManualCluster cluster = new ManualCluster();
+
+    private TestNode joining() {
+        return cluster.start(1, Options.builder().join(ManualCluster.address(9)));
+    }
+
+    @Test
+    void joiningNodeFollowsOnlyTheFirstOfTwoClustersThatCallIt() {
+        TestNode joining = joining();
+        long self = joining.storeId();
+        joining.receive(77, self, new RaftMessage.Append(8, self, 3, 1, 1, LogPosition.START, List.of(), 0));
+        joining.receive(78, self, new RaftMessage.Append(9, self, 4, 1, 1, LogPosition.START, List.of(), 0));
+        cluster.run(0);
+        assertEquals(77, joining.node.status().clusterId());
+        assertEquals(3, joining.node.status().term());
+    }
+
+    @Test
+    void nodeWithoutAClusterAnswersNoForwardingMessage() {
+        TestNode joining = joining();
+        long self = joining.storeId();
+        for (ForwardingMessage message : List.of(
+                new OpenLink(9, self, 1, 1),
+                new LinkOpened(9, self, 1, 1),
+                new CommandBatch(9, self, 1, 0, List.of(new ForwardedCommand(1, -1, 0, 0, Command.of("inc")))),
+                new ReplyBatch(9, self, 1, List.of(new ForwardedReply(0, 1, ReplyCodec.encoded("ERR no")))),
+                new LinkClosed(9, self, 1, 0),
+                new ClientDisconnected(9, self, 1, 1),
+                new OutstandingCommands(9, self, 1, 0, List.of(), List.of()))) {
+            joining.receive(77, self, message);
+        }
+        cluster.run(0);
+        assertEquals(List.of(), joining.sent(ForwardingMessage.class));
+        assertEquals(0, joining.node.status().clusterId());
+    }
+
+    @Test
+    void transportAnswersOnlyRequestsOfItsClusterThatNameThisNode() {
+        TestNode member = cluster.start(1, Options.builder());
+        long own = member.node.status().clusterId();
+        member.receive(own + 1, member.storeId(), new TransportRequest(1, Command.of("list")));
+        member.receive(own, member.storeId() + 1, new TransportRequest(2, Command.of("list")));
+        member.receive(own, member.storeId(), new TransportRequest(3, Command.of("list")));
+        cluster.run(0);
+        assertEquals(List.of(new TransportReply(3, "list at node 1")), member.sent(TransportReply.class));
+    }
+
+    @Test
+    void transportReplyOfAnotherClusterIsIgnored() {
+        TestNode asking = cluster.startVoters(2, Options::builder).get(0);
+        cluster.loses = envelope -> envelope.message() instanceof TransportRequest;
+        CompletionStage<List<String>> answers =
+                asking.node.asReplica().context().cluster().askPeerTransports(Command.of("list"));
+        long call = asking.sent(TransportRequest.class).get(0).call();
+        long own = asking.node.status().clusterId();
+        asking.receive(own + 1, 0, new TransportReply(call, "foreign"));
+        asking.receive(own, 0, new TransportReply(call, "own"));
+        assertEquals(List.of("own"), cluster.await(answers));
+    }
+
+    @Test
+    void clusterWithGroupsRefusesANodeWhoseBuildHasNone() throws IOException {
+        TestNode leader = cluster.start(1, Options.builder());
+        cluster.await(leader.node.shutdown());
+        try (NodeFile file = NodeFile.open(leader.disk)) {
+            file.markGroups();
+            file.write(file.record());
+        }
+        leader.start(Options.builder());
+        SupportedVersions old = new SupportedVersions(1, GroupDirectory.MIN_PROTOCOL - 1, 1, 1);
+        Member newcomer = new Member(9, "old", ManualCluster.address(9), VotingStatus.JOINING, old);
+        leader.receive(0, 0, new JoinRequest(newcomer, false, false));
+        cluster.run(0);
+        JoinReply reply = leader.sent(JoinReply.class).get(0);
+        assertFalse(reply.accepted());
+        assertTrue(reply.message().startsWith("ERR this cluster has groups"), reply.message());
+    }
+}
