@@ -133,7 +133,7 @@ class LeaderTimeoutsTest {
     }
 
     @Test
-    void stalledDiskDeposesNeitherASoleVoterNorChangesAFollower() {
+    void stalledDiskIsIgnoredByASoleVoterAndByAFollower() {
         ScriptedNode sole = ScriptedRaftCluster.of(1).start().host(1);
         sole.step(new RaftEvent.DiskStalled());
         assertEquals(Role.LEADER, sole.runningRaft().role());

@@ -283,4 +283,24 @@ class PeerReplicationTest {
         peers.receive(peers.reply(3, peers.replication.newestRound(), 2, 77, 2));
         assertFalse(peers.replication.isCaughtUp(3));
     }
+
+    @Test
+    void votersWithoutAProgressRecordConfirmNothing() {
+        ScriptedPeers peers = new ScriptedPeers(3);
+        LogReplicator unopened = new LogReplicator(peers.raft);
+        assertFalse(unopened.hasQuorum());
+        assertEquals(0, unopened.confirmedRound());
+        assertEquals(peers.cluster.now - 1200 * MILLIS, unopened.confirmedAt());
+    }
+
+    @Test
+    void newMemberThatMustStartFromAFreshSnapshotIsSentNoEntries() {
+        ScriptedPeers peers = new ScriptedPeers(3);
+        peers.raft.snapshotsForNewMembers(true);
+        peers.addLearner(9);
+        peers.reject(9, LogPosition.START);
+        peers.acknowledge(9, 0);
+        assertEquals(List.of(), peers.entriesSentTo(9));
+        assertEquals(1, peers.node.effectsOfType(RaftEffect.TakeSnapshot.class).size());
+    }
 }

@@ -305,8 +305,9 @@ class RaftLogTest {
         assertEquals(2, log.termAt(3));
         assertEquals(3, log.persisted());
         assertEquals(3, log.synced());
-        assertEquals(0, log.indexKeeping(0));
         assertCached(4, 0, log);
+        log.append(entry(4, 2));
+        assertEquals(4, log.indexKeeping(0));
     }
 
     @Test
@@ -340,5 +341,13 @@ class RaftLogTest {
         log.compact(5);
         assertEquals(6, log.lastPossibleMatch(new LogPosition(6, 3)));
         assertEquals(4, log.lastPossibleMatch(new LogPosition(6, 1)));
+    }
+
+    @Test
+    void entryOfALowerTermMayReplaceAWholeTerm() {
+        RaftLog log = log(1, 3, 3);
+        log.truncateSuffix(2);
+        log.append(entry(2, 2));
+        assertEquals(2, log.termAt(2));
     }
 }

@@ -184,8 +184,8 @@ class RaftTest {
                 .limit(500)
                 .map(nanos -> nanos / MILLIS)
                 .summaryStatistics();
-        assertEquals(minMillis + 5, millis.getMin(), 5);
-        assertEquals(maxMillis - 5, millis.getMax(), 5);
+        assertTrue(millis.getMin() >= minMillis && millis.getMin() <= minMillis + 10, millis::toString);
+        assertTrue(millis.getMax() >= maxMillis - 10 && millis.getMax() <= maxMillis, millis::toString);
     }
 
     @Test
@@ -195,6 +195,36 @@ class RaftTest {
         assertEquals(
                 "two leaders in term 2: 1 and 2",
                 assertThrows(AssertionError.class, () -> peers.receive(append)).getMessage());
+    }
+
+    @Test
+    void snapshotThatIsCompleteOnlyAfterTheNodeWasElectedLeavesItsLogAlone() {
+        ScriptedPeers peers = new ScriptedPeers(3);
+        LogPosition covered = new LogPosition(1, 1);
+        peers.node.step(new RaftEvent.SnapshotChunkStored(covered, 1, peers.raft.configuration(), 0));
+        assertEquals(covered, peers.raft.snapshot());
+        assertEquals(2, peers.raft.commitIndex());
+        assertEquals(2, peers.raft.last().index());
+        assertEquals(List.of(), List.copyOf(peers.cluster.network));
+    }
+
+    @Test
+    void electedNodeEndsItsRepairBeforeItsRecovery() {
+        ScriptedRaftCluster one = ScriptedRaftCluster.of(1).start();
+        ScriptedNode sole = one.host(1);
+        sole.damage(2L);
+        sole.losePower(0);
+        sole.slowDisk = true;
+        sole.start();
+        while (sole.runningRaft().role() != Role.CANDIDATE) {
+            one.tick();
+        }
+        sole.runningRaft()
+                .step(one.now, new RaftEvent.Persisted(sole.unwritten.getLast().sequence()));
+        List<RaftEffect> ends = List.of(new RaftEffect.EndLogRepair(), new RaftEffect.EndRecovery());
+        assertEquals(
+                ends,
+                sole.runningRaft().effects().stream().filter(ends::contains).toList());
     }
 
     @Test
