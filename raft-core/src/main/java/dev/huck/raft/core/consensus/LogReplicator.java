@@ -345,10 +345,7 @@ final class LogReplicator {
             if (peer.readToken == read.token()) {
                 peer.readToken = 0;
                 List<LogEntry> entries = raft.log.unchangedPrefix(read.entries(), Long.MAX_VALUE);
-                if (!entries.isEmpty()
-                        && entries.get(0).index() == peer.next
-                        && raft.log.knowsTerm(peer.next - 1)
-                        && raft.log.contains(position(entries.get(entries.size() - 1)))) {
+                if (!entries.isEmpty() && entries.get(0).index() == peer.next && raft.log.knowsTerm(peer.next - 1)) {
                     sendEntries(peer, entries);
                 }
                 return;
@@ -362,10 +359,6 @@ final class LogReplicator {
     void resetTimingAfterPause() {
         CoverageMark.LEADER_RESUMES_WITH_APPENDS_IN_FLIGHT.reachIf(maxInflightMessages() > 0);
         peers.forEach(peer -> peer.matchMovedAt = raft.now);
-    }
-
-    private static LogPosition position(LogEntry entry) {
-        return new LogPosition(entry.index(), entry.term());
     }
 
     private void sendEntries(PeerProgress peer, List<LogEntry> entries) {
