@@ -57,6 +57,11 @@
   <profiles>
     <profile>
       <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>

@@ -149,8 +149,8 @@ lint() {
     say 'actionlint'
     actionlint .github/workflows/*.yml
   fi
-  say 'mvn -Plint'
-  mvn -B -ntp -Plint,coverage
+  say 'mvn -Dlint'
+  mvn -B -ntp -Dlint -Pcoverage
 }
 
 # maven ARGUMENT…: runs Maven, and records the tests that it skipped. The log store tests use a fixed seed, so that no run fails

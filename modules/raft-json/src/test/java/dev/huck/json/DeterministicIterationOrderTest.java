@@ -182,7 +182,7 @@ class DeterministicIterationOrderTest {
         restore(
                 machine(state),
                 "{\"backwards\":{},\"counts\":{\"b\":2,\"a\":1},\"groups\":{\"a\":[\"ab\",\"aa\"]},\"hashed\":[\"b\",\"a\"],"
-                    + "\"names\":[\"b\",\"a\"]}");
+                        + "\"names\":[\"b\",\"a\"]}");
         assertEquals("[b, a] [b, a] {b=2, a=1} {a=[ab, aa]} {}", state.all());
     }
 

@@ -291,8 +291,8 @@ class ConnectionLimitsTest {
             RawSocketClient wire = served.connect();
             wire.send("ZEROS 30000000\r\nPING\r\n");
             assertEquals(
-                    "-NOREPLY done, but this node has no memory for a reply of 30000000 bytes now: ask for less at"
-                            + " once, or raise --memory-budget, which is at most an eighth of the heap (-Xmx)",
+                    "-NOREPLY done, but this node has no memory for a reply of 30000000 bytes now:"
+                            + " ask for less at once, or raise --memory-budget, which is at most an eighth of the heap (-Xmx)",
                     wire.line());
             assertEquals("+PONG", wire.line());
         }

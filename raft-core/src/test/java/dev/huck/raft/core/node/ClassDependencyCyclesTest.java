@@ -16,12 +16,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Limits the size of the dependency cycles among raft-core's top-level classes. A cycle is a strongly connected component of the
  * dependency graph; a nested class counts as part of its top-level class.
  */
+@Tag("ci")
 class ClassDependencyCyclesTest {
     private static final int MAX_CYCLE_SIZE = 8;
     private static final Path SOURCES = Path.of("src/main/java");

@@ -16,9 +16,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The packages of raft-core form layers: a package uses only the packages below it. */
+@Tag("ci")
 class CorePackageLayersTest {
     private static final Path SOURCES = Path.of("src/main/java");
     private static final String ROOT = "dev.huck.raft.core.";
