@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests clients that block on streams, on real nodes. The clients are connected to a follower. */
+@Tag("ci")
 class BlockingStreamReadsTest {
     private static final String GONE = "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests multiple databases with clients that are connected to a follower. {@link RedisComparisonIT} compares the
  * commands with Redis.
  */
+@Tag("ci")
 class MultipleDatabasesTest {
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@code PSYNC}, the fence and {@code SHARDCHECK} on one node. */
+@Tag("ci")
 class ReplicationCommandsTest {
     @RegisterExtension
     final TestCluster cluster =

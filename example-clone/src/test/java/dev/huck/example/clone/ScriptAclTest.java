@@ -15,10 +15,12 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a script has exactly the permissions of its caller, on a connection to a follower. */
+@Tag("ci")
 class ScriptAclTest {
     private static final String CANT = "ERR ACL failure in script: ";
     private static final ErrorReply NO_KEY = new ErrorReply(CANT + "No permissions to access a key");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ class LogToolReadOnlyCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"segment", "lmdb", "chronicle"})
+    @Tag("ci")
     void readOnlyAndUnconfirmedCommandsChangeNoFile(String backend) throws Exception {
         NodeDirectoryFixtures.run(data(), backend, node -> {
             NodeDirectoryFixtures.add(node, "one", "two");

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Counts the syncs of a node at durability {@code low}, where one log depends on another. The simulator checks the changes of the
  * directory.
  */
+@Tag("ci")
 class GroupDurabilityTest {
     private static final String SHARD = "shard-0";
 

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the peer authentication handshake by sending its raw messages to a node. */
 @Timeout(60)
+@Tag("ci")
 class PeerHandshakeTest {
     private static final Options.Builder OPTIONS = TransportFixture.options().peerSecret("a secret of nodes");
     private static final byte[] FRAME = {0, 0, 0, 2, 'h', 'i'};
