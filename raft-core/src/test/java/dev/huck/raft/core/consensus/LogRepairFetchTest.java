@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests, message by message, how a node fetches its lost entries and how it serves the fetch requests of other nodes. */
 class LogRepairFetchTest extends SingleNodeTestBase {
@@ -128,15 +129,31 @@ class LogRepairFetchTest extends SingleNodeTestBase {
         assertEquals(at(6, 3), raft().last());
     }
 
-    @Test
-    void logWithTheKnownPositionProvesThatALostLeadersEntryIsTheOldOne() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyALogWithTheKnownPositionProvesThatALostLeadersEntryIsTheOldOne(boolean holds) {
         startWithout(5L, 6L);
         append(3, at(4, 1), 0, entry(5, 2));
         tickAfter(ELECTION_MAX);
-        fetched(2, at(5, 2), LogPosition.START, entry(6, 3));
-        assertEquals(at(5, 2), raft().last());
-        fetched(2, at(5, 2), at(7, 3), entry(6, 3));
+        fetched(2, at(5, 2), holds ? at(7, 3) : LogPosition.START, entry(6, 3));
+        assertEquals(holds ? at(7, 3) : at(5, 2), raft().last());
+    }
+
+    @Test
+    void eachRequestNamesTheFirstKnownPositionAfterItsGap() {
+        startWithout(3L, 5L);
+        fetched(2, at(2, 1), at(4, 1), entry(3, 1));
+        assertEquals(
+                List.of(at(4, 1), at(6, 3)),
+                sent(FetchEntries.class).stream().map(FetchEntries::known).toList());
+    }
+
+    @Test
+    void lostLastEntryIsFetchedAndEndsTheRepair() {
+        startWithout(7L);
+        fetched(2, at(6, 3), at(7, 3), entry(7, 3));
         assertEquals(at(7, 3), raft().last());
+        assertFalse(raft().isRepairing());
     }
 
     @Test

@@ -143,6 +143,17 @@ class SnapshotTransfersTest extends SingleNodeTestBase {
     }
 
     @Test
+    void leaderKeepsATransferWhoseFirstChunkItIsStillReading() {
+        lead(3, false);
+        reject(BEHIND, at(1, 1));
+        raft().snapshotsFromMembers(true);
+        idle(REPLY_TIMEOUT + 1);
+        read(BEHIND, only(reads()).stream(), SNAPSHOT);
+        reply(SNAPSHOT, 3);
+        assertEquals(3, only(reads()).offset());
+    }
+
+    @Test
     void repeatedReplyDoesNotMakeAMemberSendAChunkTwice() {
         lead(3, true);
         reject(BEHIND, at(1, 1));

@@ -149,6 +149,7 @@ class CommitChecksTest {
     void committedLogForgetsTheEntriesThatTheClusterHasGivenUp(long through, long last, long lastTerm) {
         commit(1, 1, 2, 2);
         committed.truncate(through);
+        assertEquals(Math.min(last, 2), committed.lastCommittedBefore(2));
         assertEquals(last, committed.lastCommittedBefore(3));
         commit(3);
         assertEquals(lastTerm, committed.term(last));
