@@ -96,7 +96,7 @@ final class DataLossRecovery {
         if (!isActive()) {
             return;
         }
-        if (bestLogEnd != null || previousAnswers != null || !answers.isEmpty()) {
+        if (previousAnswers != null || !answers.isEmpty()) {
             forgetAnswers();
         }
         if (nonceTerm != raft.term) {
