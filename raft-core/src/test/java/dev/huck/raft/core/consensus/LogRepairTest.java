@@ -74,6 +74,27 @@ class LogRepairTest {
         assertEquals(NAMES, host(2).commands());
     }
 
+    /** Node 1 can't tell the term of its lost entry, so only a later entry shows that both logs are the same. */
+    @Test
+    void twoNodesRepairAdjacentDamagedEntriesWhereATermBegins() {
+        cluster.hosts.values().forEach(ScriptedNode::crash);
+        for (long id = 1; id <= 2; id++) {
+            host(id).hardState = new HardState(5, 0);
+            for (long index = 2; index <= 9; index++) {
+                host(id).disk.add(entry(index, index < 6 ? 1 : 5));
+            }
+        }
+        host(1).damage(5L);
+        host(2).damage(6L);
+        host(1).start();
+        host(2).start();
+        cluster.run(10_000);
+        for (long id = 1; id <= 2; id++) {
+            assertFalse(host(id).runningRaft().isRepairing());
+            assertEquals(5, host(id).runningRaft().termAt(9));
+        }
+    }
+
     @Test
     void nodeThatLostAnEntryDoesNotVoteForACandidateThatLacksIt() {
         ScriptedNode leader = cluster.elect();

@@ -2,20 +2,26 @@ package dev.huck.raft.core.replica.forwarding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicationErrors;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
 import dev.huck.raft.core.model.message.ForwardingMessage.LinkClosed;
 import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
 import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
+import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
 import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
@@ -82,6 +88,49 @@ final class ForwardingClientTest {
         }
     }
 
+    /** A read, or a write that the log can reveal by its origin. */
+    private record Request(Command command, boolean isWrite) implements ClientRequest {
+        @Override
+        public Consistency consistency() {
+            return isWrite ? null : Consistency.MEDIUM;
+        }
+
+        @Override
+        public CommandOrigin origin() {
+            return isWrite ? new CommandOrigin(1, 5) : null;
+        }
+
+        @Override
+        public long minIndex() {
+            return 0;
+        }
+
+        @Override
+        public long cost() {
+            return 100;
+        }
+
+        @Override
+        public long connection() {
+            return 1;
+        }
+
+        @Override
+        public long term() {
+            return 0;
+        }
+
+        @Override
+        public boolean isForwarded() {
+            return true;
+        }
+
+        @Override
+        public Command takeOutgoing() {
+            return command;
+        }
+    }
+
     private void openLink(long from) {
         client.opened(new LinkOpened(from, 1, nonce, LINK));
         client.flush();
@@ -117,5 +166,33 @@ final class ForwardingClientTest {
         client.answered(new ReplyBatch(LEADER, 1, LINK, List.of(new ForwardedReply(0, 5, new byte[0]))));
         client.closed(new LinkClosed(LEADER, 1, LINK, Long.MAX_VALUE));
         assertEquals(List.of("blocked", "resolved from the log"), outcomes);
+    }
+
+    /** The log may yet acknowledge the write, and the read would then have missed it. */
+    @Test
+    void readFailsIfTheLeaderDoesNotKnowTheOutcomeOfAnEarlierWrite() {
+        client.add(new Request(Command.of("set"), true), 0);
+        client.add(new Request(Command.of("get"), false), 0);
+        openLink(LEADER);
+        List<ForwardedReply> replies = List.of(
+                new ForwardedReply(0, 5, new byte[] {1}),
+                new ForwardedReply(1, 0, ReplyCodec.encoded(ReplicationErrors.UNKNOWN)),
+                new ForwardedReply(2, 5, new byte[] {1}));
+        client.answered(new ReplyBatch(LEADER, 1, LINK, replies));
+        assertEquals(List.of("answered", "resolved from the log"), outcomes.subList(0, 2));
+        assertTrue(
+                outcomes.get(2).startsWith("CLUSTERDOWN the leader has not confirmed an earlier write"),
+                outcomes::toString);
+    }
+
+    /** A blocked command has no timeout, so nothing else would reveal that its reply was lost. */
+    @Test
+    void leaderIsRemindedOfABlockedCommand() {
+        openLink(LEADER);
+        client.answered(new ReplyBatch(LEADER, 1, LINK, List.of(new ForwardedReply(0, 5, new byte[0]))));
+        sent.clear();
+        shell.manualThread.advanceTime(5 * raft.configuration().settings().heartbeatNanos());
+        client.flush();
+        assertEquals(List.of(new OutstandingCommands(1, LEADER, LINK, 1, List.of(0L), List.of())), sent);
     }
 }

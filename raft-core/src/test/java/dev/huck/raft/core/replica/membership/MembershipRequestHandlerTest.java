@@ -212,6 +212,13 @@ class MembershipRequestHandlerTest {
     }
 
     @Test
+    void leaderlessNodeRelaysTheAddressOfANodeThatItsLogDoesNotListYet() {
+        Configuration outdated = new Configuration(1, List.of(member(1), member(2)), Configuration.Settings.DEFAULT);
+        handler.onJoinRequest(new JoinRequest(member(3), false, false), 1, viewWithLeader(0, outdated));
+        assertEquals(new JoinRequest(member(3), true, false), sent.get("host:2"));
+    }
+
+    @Test
     void leaderlessNodeRelaysAMembersNewAddressAndSendsToThatAddress() {
         Configuration three =
                 new Configuration(1, List.of(member(1), member(2), member(3)), Configuration.Settings.DEFAULT);
