@@ -22,6 +22,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <huck.app.phase>package</huck.app.phase>
+    <!-- JaCoCo and PIT ask for different versions of ASM, and each works with the version of the other. -->
+    <enforcer.skip>true</enforcer.skip>
   </properties>
 
   <dependencies>
