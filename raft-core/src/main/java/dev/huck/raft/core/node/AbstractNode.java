@@ -135,14 +135,17 @@ public abstract class AbstractNode implements Node, Gateway {
         return new ReplicaView();
     }
 
-    /** Whether this node has applied a state that knows its program's versions and schema. For tests. */
+    /** Whether this node has applied a state that knows the versions and the schema that it offers. For tests. */
     public final boolean isProgramAnnounced() {
         NodeStatus status = status();
         VersionRange own = clients().runner().versions();
+        int offered = Math.min(own.newest(), host().environment().versionLimit().machine());
         return clients().runner().persistence().isSchemaAnnounced()
                 && status.members().stream()
                         .anyMatch(member -> member.storeId() == status.storeId()
-                                && (member.machine().equals(own)
+                                && ((member.machine().oldest() == own.oldest()
+                                                && member.machine().newest() >= offered
+                                                && member.machine().newest() <= own.newest())
                                         || host().options().protocolMax() != 0));
     }
 
