@@ -97,7 +97,8 @@ final class ReplicaFolders {
                     identity,
                     pools,
                     node.resources().transport(),
-                    node.home().node()::status);
+                    node.home().node()::status,
+                    node.home().runner().persistence()::recordedSchema);
             toClose = environment;
             RunningReplica replica = node.engine()
                     .open(new ReplicaSetup(

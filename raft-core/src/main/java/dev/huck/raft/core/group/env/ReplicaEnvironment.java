@@ -37,6 +37,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     private final SharedThreadPools pools;
     private final ReplicaTransport transport;
     private final Supplier<NodeStatus> cluster;
+    private final Supplier<String> clusterSchema;
     private final List<SharedEventThread> threads = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean isClosed;
@@ -46,6 +47,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
      * @param folder from {@link NodeEnvironment#openReplicaFolder}; closed with this environment
      * @param transport the node's transport
      * @param cluster returns the default group's status
+     * @param clusterSchema returns the schema that the default group has recorded
      */
     public ReplicaEnvironment(
             NodeEnvironment node,
@@ -53,9 +55,11 @@ public final class ReplicaEnvironment implements NodeEnvironment {
             ReplicaIdentity identity,
             SharedThreadPools pools,
             Transport transport,
-            Supplier<NodeStatus> cluster) {
+            Supplier<NodeStatus> cluster,
+            Supplier<String> clusterSchema) {
         this.node = node;
         this.cluster = cluster;
+        this.clusterSchema = clusterSchema;
         this.folder = folder;
         this.identity = identity;
         this.pools = pools;
@@ -83,6 +87,11 @@ public final class ReplicaEnvironment implements NodeEnvironment {
         return new VersionLimit(
                 Math.max(GroupDirectory.MIN_PROTOCOL, inUse.protocol()),
                 identity.kind().equals(Groups.DEFAULT) ? inUse.machine() : VersionLimit.UNLIMITED);
+    }
+
+    @Override
+    public @Nullable String clusterSchema() {
+        return identity.kind().equals(Groups.DEFAULT) ? clusterSchema.get() : null;
     }
 
     @Override

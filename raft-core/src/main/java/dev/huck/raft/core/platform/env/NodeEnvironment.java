@@ -159,6 +159,14 @@ public interface NodeEnvironment extends AutoCloseable {
         return VersionLimit.NONE;
     }
 
+    /**
+     * @return for a replica of the default kind, the schema that the default group has recorded, or the empty string if
+     *     this node knows of none yet; otherwise null
+     */
+    default @Nullable String clusterSchema() {
+        return null;
+    }
+
     /** @return the number of processors, by which thread pools are sized */
     default int processors() {
         return 1;

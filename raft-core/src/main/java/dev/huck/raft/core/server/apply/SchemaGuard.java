@@ -12,6 +12,7 @@ import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.program.SchemaTable;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +34,10 @@ final class SchemaGuard {
 
     private SchemaFile saved = SchemaFile.NONE;
     private String checkedSchema = "";
+    private boolean wasMember;
     private boolean isAnnouncing;
     private volatile boolean isAnnounced;
+    private volatile String recordedSchema = "";
 
     /** @param self this node's store id */
     SchemaGuard(
@@ -66,7 +69,13 @@ final class SchemaGuard {
         String recorded = state.clients().schemas().recorded();
         if (!recorded.equals(checkedSchema)) {
             checkedSchema = recorded;
-            SchemaTable.check(state.machine(), recorded, false);
+            try {
+                SchemaTable.check(state.machine(), recorded, false);
+            } catch (IncompatibleProgramException e) {
+                // The removal of the last old node makes the others record the schema of their newer program.
+                boolean isRemoved = wasMember && state.configuration().member(self) == null;
+                throw isRemoved ? IncompatibleProgramException.removed(e) : e;
+            }
         }
     }
 
@@ -87,6 +96,8 @@ final class SchemaGuard {
         if (configuration.member(self) == null) {
             return;
         }
+        wasMember = true;
+        recordedSchema = table.recorded();
         boolean hasOtherMembers =
                 configuration.members().size() > 1 && !table.recorded().isEmpty();
         if (hasOtherMembers != saved.hasOtherMembers() || !table.recorded().equals(saved.schema())) {
@@ -94,12 +105,17 @@ final class SchemaGuard {
             save(new SchemaFile(table.recorded(), hasOtherMembers));
         }
         announceIfNeeded();
-        isAnnounced = !table.needsAnnouncement(self, ownSchema);
+        isAnnounced = dueAnnouncement() == null;
     }
 
     /** Whether the log is replayed, and this node need not announce its schema. Thread-safe. */
     boolean isAnnounced() {
         return isAnnounced;
+    }
+
+    /** Returns the recorded schema; empty if there is none, and until the log is replayed. Thread-safe. */
+    String recordedSchema() {
+        return recordedSchema;
     }
 
     private void save(SchemaFile file) {
@@ -118,14 +134,40 @@ final class SchemaGuard {
             return;
         }
         isAnnouncing = true;
+        SchemaAnnouncement due = dueAnnouncement();
+        if (due == null) {
+            // An idle group has no batch in which it would notice that the default group has recorded another schema.
+            scheduleRetry();
+            return;
+        }
         InternalClient client = clients.openForwarding();
-        var unused = client.write(new SchemaAnnouncement(self, ownSchema).encode())
-                .thenRun(() -> {
-                    client.close();
-                    machineThread.schedule(RETRY_NANOS, () -> {
-                        isAnnouncing = false;
-                        announceIfNeeded();
-                    });
-                });
+        var unused = client.write(due.encode()).thenRun(() -> {
+            client.close();
+            scheduleRetry();
+        });
+    }
+
+    /**
+     * Returns what this member has to announce now, or null. A replica of the default kind announces the cluster's schema,
+     * so that nodes with the older program can still join its group. It never withdraws the schema of its own program.
+     */
+    private @Nullable SchemaAnnouncement dueAnnouncement() {
+        SchemaTable table = state.clients().schemas();
+        if (!table.needsAnnouncement(self, ownSchema)) {
+            return null;
+        }
+        String ofCluster = environment.clusterSchema();
+        if (ofCluster == null || ownSchema.isEmpty()) {
+            return new SchemaAnnouncement(self, ownSchema);
+        }
+        boolean isDue = !ofCluster.isEmpty() && table.needsAnnouncement(self, ofCluster);
+        return isDue ? new SchemaAnnouncement(self, ofCluster) : null;
+    }
+
+    private void scheduleRetry() {
+        machineThread.schedule(RETRY_NANOS, () -> {
+            isAnnouncing = false;
+            announceIfNeeded();
+        });
     }
 }

@@ -130,6 +130,11 @@ public final class StatePersistence {
         return schemas.isAnnounced();
     }
 
+    /** Returns the schema that all members ran last; empty if there is none, and until the log is replayed. Thread-safe. */
+    public String recordedSchema() {
+        return schemas.recordedSchema();
+    }
+
     /** Sets the listener that gets the outcomes of applied entries, on the state machine thread. It must not block. */
     public void onOutcomes(Consumer<List<OutcomeRecord>> listener) {
         outcomes.onRecorded(listener);

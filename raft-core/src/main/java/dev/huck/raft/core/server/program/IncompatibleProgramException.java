@@ -69,6 +69,14 @@ public final class IncompatibleProgramException extends RuntimeException {
                 "this program contradicts the one that the cluster ran before. " + String.join(" ", conflicts), null);
     }
 
+    /** The program contradicts a schema that was recorded once this node was no longer a member. */
+    public static IncompatibleProgramException removed(IncompatibleProgramException conflicts) {
+        return new IncompatibleProgramException(
+                "this node was removed, and the remaining members run another program. To add it again, empty its"
+                        + " directory and start it with their program",
+                conflicts);
+    }
+
     /** Returns the failure of a start whose state machine can't be restored. A snapshot does not name its program. */
     public static HuckException unreadableSnapshot(Exception cause) {
         return new HuckException.StartFailed(
