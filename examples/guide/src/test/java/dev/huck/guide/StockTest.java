@@ -4,11 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("ci")
 class StockTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(3, Stock::machine);
