@@ -18,10 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the tests and planted bugs named in the tables of {@code tables/test-coverage.md} and
- * {@code tables/known-raft-failures.md} exist.
+ * {@code tables/known-raft-failures.md} exist, and the tests named in {@code failed-runs.txt}.
  */
 class DocumentedTestsExistTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
+    private static final String FAILED_RUNS =
+            "testing/raft-testkit/src/test/resources/dev/huck/raft/testkit/cli/failed-runs.txt";
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
     private static final Pattern PLANTED = Pattern.compile("planted `([\\w-]+)`");
     private static final Pattern ANNOTATED = Pattern.compile("@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
@@ -109,6 +111,16 @@ class DocumentedTestsExistTest {
             }
         }
         assertEquals(List.of(), missing);
+    }
+
+    @Test
+    void testsThatReplaceRecordedRunsExist() throws IOException {
+        List<Path> sources = sources();
+        Matcher test = TEST.matcher(Files.readString(PROJECT.resolve(FAILED_RUNS)));
+        assertTrue(test.find(), "the list is gone");
+        do {
+            assertTrue(isTest(sources, test.group(1), test.group(2)), test.group());
+        } while (test.find());
     }
 
     @Test
