@@ -11,6 +11,7 @@ import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Command-line tool: runs simulated clusters, one per seed, and reports those that violated a guarantee. */
 @Command(
@@ -186,7 +188,15 @@ public final class HuckSim implements Callable<Integer> {
             footer.append("  " + MarkReport.label(mark) + "%n      " + mark.description() + "%n");
         }
         line.getCommandSpec().usageMessage().footer(footer.toString());
-        return line;
+        return line.setParameterExceptionHandler((error, arguments) -> printUsageError(error));
+    }
+
+    /** Omits the help, whose hundreds of lines would push the error off the screen. */
+    private static int printUsageError(ParameterException error) {
+        PrintWriter err = error.getCommandLine().getErr();
+        err.println(error.getMessage());
+        UnmatchedArgumentException.printSuggestions(error, err);
+        return CommandLine.ExitCode.USAGE;
     }
 
     @Override
@@ -204,6 +214,10 @@ public final class HuckSim implements Callable<Integer> {
         }
         if (reach != null && planted != null) {
             throw usageError("--reach can't be combined with --planted");
+        }
+        // The marks are checked here, before a ledger is opened.
+        if (marks().requiresAll() && shrink) {
+            throw usageError("--shrink can't be combined with --reach all; name the marks that the run must keep");
         }
         if (seed != null) {
             return runOneSeed(one);

@@ -23,19 +23,29 @@ final class MarkReport {
 
     /**
      * @param reach the value of {@code --reach}; null if no mark is required
-     * @throws IllegalArgumentException if a mark is unknown
+     * @throws IllegalArgumentException if a mark is unknown, or needs groups that the runs do not have
      */
     MarkReport(@Nullable String reach, boolean hasGroups) {
-        expected.removeIf(mark -> mark.name().startsWith("GROUP_") != hasGroups);
-        requiresAll = ALL.equals(reach);
+        expected.removeIf(mark -> needsGroups(mark) != hasGroups);
+        requiresAll = ALL.equalsIgnoreCase(reach);
         if (reach != null && !requiresAll) {
             Arrays.stream(reach.split(",", -1)).map(MarkReport::parse).forEach(named::add);
         }
+        for (CoverageMark mark : named) {
+            if (needsGroups(mark) && !hasGroups) {
+                throw new IllegalArgumentException("only runs with groups reach '" + label(mark) + "'; add --groups");
+            }
+        }
     }
 
+    private static boolean needsGroups(CoverageMark mark) {
+        return mark.name().startsWith("GROUP_");
+    }
+
+    /** Accepts a mark's label or the name of its constant, in any case. */
     private static CoverageMark parse(String label) {
         return Arrays.stream(CoverageMark.values())
-                .filter(mark -> label(mark).equals(label))
+                .filter(mark -> mark.name().equalsIgnoreCase(label.replace('-', '_')))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("there is no mark '" + label + "'; --help lists them"));
     }
@@ -46,6 +56,10 @@ final class MarkReport {
 
     private static String labels(Collection<CoverageMark> marks) {
         return marks.isEmpty() ? "none" : marks.stream().map(MarkReport::label).collect(Collectors.joining(" "));
+    }
+
+    boolean requiresAll() {
+        return requiresAll;
     }
 
     /** Returns whether single marks are required, and one run has reached them all. */
@@ -74,8 +88,12 @@ final class MarkReport {
             return !requiresAll || missed.isEmpty();
         }
         long[] first = outcomes.reaching(named).limit(1).toArray();
-        out.println(first.length == 0 ? "MISSED " + labels(named) : "seed " + first[0] + " reaches " + labels(named));
-        return first.length > 0;
+        if (first.length == 0) {
+            out.println("MISSED " + labels(named) + (named.size() > 1 ? ": no single run reached all of them" : ""));
+            return false;
+        }
+        out.println("seed " + first[0] + " reaches " + labels(named));
+        return true;
     }
 
     /** Prints for each mark how many runs have reached it, and the first of them. */

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class HuckSimTest {
     @TempDir
     private Path folder;
 
-    record CliResult(int code, List<String> lines) {
+    record CliResult(int code, List<String> lines, List<String> errors) {
         String last() {
             return lines.get(lines.size() - 1);
         }
@@ -37,10 +38,17 @@ class HuckSimTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         CommandLine line = HuckSim.commandLine(out);
-        line.setErr(new PrintWriter(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
+        StringWriter errors = new StringWriter();
+        line.setErr(new PrintWriter(errors, true));
         int code = line.execute(arguments);
         return new CliResult(
-                code, bytes.toString(StandardCharsets.UTF_8).lines().toList());
+                code,
+                bytes.toString(StandardCharsets.UTF_8).lines().toList(),
+                errors.toString().lines().toList());
+    }
+
+    private static void assertUsageError(String message, String... arguments) {
+        assertEquals(new CliResult(2, List.of(), List.of(message)), run(arguments));
     }
 
     @Test
@@ -103,6 +111,18 @@ class HuckSimTest {
         CliResult run = run("--seed", "1", "--faults", "none", "--reach", "learner-promoted,log-set-aside");
         assertEquals(1, run.code);
         assertTrue(run.last().contains(" violations=0 "), run.last());
+        assertTrue(
+                run.lines.stream()
+                        .anyMatch(line -> line.matches("MISSED \\S+ \\S+: no single run reached all of them")),
+                run::toString);
+    }
+
+    @Test
+    void markMayBeSpelledLikeItsConstantInAnyCase() {
+        CliResult run =
+                run("--seed", "1", "--faults", "none", "--millis", "1", "--reach", "LEARNER_PROMOTED,Learner_promoted");
+        assertEquals(0, run.code);
+        assertTrue(run.lines.contains("seed 1 reaches learner-promoted"), run::toString);
     }
 
     @Test
@@ -124,8 +144,33 @@ class HuckSimTest {
     }
 
     @Test
-    void unknownMarkIsUsageError() {
-        assertEquals(2, run("--seed", "1", "--reach", "nowhere").code);
+    void unknownMarkIsUsageErrorWithoutTheHelp() {
+        assertUsageError("there is no mark 'nowhere'; --help lists them", "--seed", "1", "--reach", "nowhere");
+    }
+
+    @Test
+    void groupMarkWithoutGroupsIsRefusedBeforeTheLedgerIsOpened() {
+        Path ledger = folder.resolve("ledger.txt");
+        assertUsageError(
+                "only runs with groups reach 'group-folder-lost'; add --groups",
+                "--fresh",
+                "1",
+                "--ledger",
+                ledger.toString(),
+                "--reach",
+                "group-folder-lost");
+        assertFalse(Files.exists(ledger));
+    }
+
+    @Test
+    void shrinkingToAllMarksIsUsageError() {
+        assertUsageError(
+                "--shrink can't be combined with --reach all; name the marks that the run must keep",
+                "--seed",
+                "1",
+                "--reach",
+                "all",
+                "--shrink");
     }
 
     @Test
