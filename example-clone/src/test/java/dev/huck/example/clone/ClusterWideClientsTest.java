@@ -21,8 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("ci")
 class ClusterWideClientsTest {
     @RegisterExtension
-    static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            .options(options -> options.forward(true).backend("memory"));
+    static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new).options(options -> options.forward(true));
 
     private final int leader = CLUSTER.leader();
 
@@ -187,6 +186,12 @@ class ClusterWideClientsTest {
                 await().until(() -> List.of("last", 0L).equals(client.call("PUBSUB", "NUMSUB", "last")));
             } finally {
                 CLUSTER.restart((leader + 1) % 3);
+            }
+            // The other tests share the cluster, and need the clients of every node.
+            try (RespTestClient returned = connect(1)) {
+                returned.call("CLIENT", "SETNAME", "returned");
+                await().until(() -> "OK".equals(returned.call("RAFT", "READY"))
+                        && ((String) client.call("CLIENT", "LIST")).contains("returned"));
             }
         }
     }
