@@ -296,6 +296,11 @@ final class RaftLog {
         return bytes;
     }
 
+    /** The number of slots in the cache, including those of evicted entries that are not dropped yet. */
+    int cacheSlots() {
+        return cache.size();
+    }
+
     /** Index of the oldest entry in memory; one past the last entry if there is none. */
     long cachedFrom() {
         return cacheStart == cache.size() ? last + 1 : cache.get(cacheStart).index();

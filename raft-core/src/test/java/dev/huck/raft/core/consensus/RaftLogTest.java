@@ -111,6 +111,18 @@ class RaftLogTest {
     }
 
     @Test
+    void slotsOfEvictedAndCompactedEntriesAreDropped() {
+        RaftLog log = new RaftLog(LogPosition.START, 2000 * 100);
+        for (int index = 1; index <= 10_000; index++) {
+            log.load(sized(index, 100));
+        }
+        assertCached(8001, 2000 * 100, log);
+        assertTrue(log.cacheSlots() <= 2 * 2000, log.cacheSlots() + " slots");
+        log.compact(10_000);
+        assertEquals(0, log.cacheSlots());
+    }
+
+    @Test
     void unpersistedEntriesAreNotEvictedFromTheCache() {
         RaftLog log = new RaftLog(LogPosition.START, 1);
         for (int i = 1; i <= 100; i++) {
