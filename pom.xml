@@ -526,6 +526,30 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${maven-enforcer-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.8.7,)</version>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[17,)</version>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <!-- target/app/lib is emptied, never overwritten in place: a node that still runs from it keeps its open files, and
@@ -744,7 +768,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>${maven-enforcer-plugin.version}</version>
             <executions>
               <execution>
                 <id>enforce</id>
@@ -753,12 +776,6 @@
                 </goals>
                 <configuration>
                   <rules>
-                    <requireMavenVersion>
-                      <version>[3.8.7,)</version>
-                    </requireMavenVersion>
-                    <requireJavaVersion>
-                      <version>[17,)</version>
-                    </requireJavaVersion>
                     <dependencyConvergence />
                     <banDuplicatePomDependencyVersions />
                     <bannedDependencies>

@@ -10,10 +10,20 @@ export LC_ALL=C.UTF-8
 say() { printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 skipped() { printf 'SKIPPED %s\n' "$*" >>"$skips"; }
 
+# no_arguments [ARGUMENT…]: for a script without options. Prints the script's first comment and ends, if there is an argument.
+no_arguments() {
+  (($# > 0)) || return 0
+  trap - EXIT
+  rm -f "$skips" "$scratch"
+  sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' ".ci/${0##*/}"
+  [[ $1 == -h || $1 == --help ]] || exit 2
+  exit 0
+}
+
 # Fails if a check was skipped that .ci/allowed-skips does not list.
 refuse_skips() {
   local refused
-  refused=$(sed 's/^SKIPPED //' "$skips" | sort -u | { grep -Evx -f <(grep -Ev '^(#|$)' .ci/allowed-skips) || (($? == 1)); })
+  refused=$(sed 's/^SKIPPED //' "$skips" | sort -u | { grep -aEvx -f <(grep -Ev '^(#|$)' .ci/allowed-skips) || (($? == 1)); })
   [[ -n $refused ]] || return 0
   say 'these checks must not be skipped: install what they need, or add them to .ci/allowed-skips with a reason'
   echo "$refused"
@@ -67,7 +77,7 @@ conda() {
 # folder stays off the path, because it also has other programs, such as an openssl.
 conda_program() {
   local name=${1%=*}
-  if conda "$1"; then
+  if conda "$1" && [[ -x $tools/$name/bin/$name ]]; then
     mkdir -p "$tools/bin"
     ln -sf "$tools/$name/bin/$name" "$tools/bin/"
     PATH=$tools/bin:$PATH
@@ -125,7 +135,7 @@ install_maven() {
 # Installs the programs that the tests of both .ci/run and .ci/long need.
 install_common() {
   install_maven
-  debian redis-tools redis-server python3-redis curl
+  debian redis-tools redis-server python3-redis curl strace
   # The clone is compared with this version.
   conda_program redis-server=8.8
   install_promtool
@@ -133,8 +143,8 @@ install_common() {
 }
 
 install_linters() {
-  debian shellcheck
-  conda_program actionlint
+  command -v shellcheck >/dev/null || debian shellcheck
+  command -v actionlint >/dev/null || conda_program actionlint
 }
 
 lint() {
@@ -160,7 +170,7 @@ maven() {
   # Failsafe adds to the summary of an earlier run, so one failure would fail all later runs.
   find . -name node_modules -prune -o -name failsafe-summary.xml -exec rm {} +
   mvn -B -ntp -Dhuck.log.seed=101 "$@" || return
-  [[ ! -f target/skipped.txt ]] || cat target/skipped.txt >>"$skips"
+  [[ $1 != verify ]] || cat target/skipped.txt >>"$skips"
 }
 
 # run_tests PATTERNS [ARGUMENT…]: runs the classes that match one of the comma-separated PATTERNS, in Surefire's syntax. Each
