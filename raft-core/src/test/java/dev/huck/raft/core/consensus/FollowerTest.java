@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
 import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.model.message.RaftMessage.PreVote;
 import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import java.util.List;
@@ -170,6 +171,16 @@ class FollowerTest extends SingleNodeTestBase {
         receive(new ServeChunk(2, 1, 1, 3, 7, 8, LogPosition.START, 0, SNAPSHOT.index()));
         node.step(new RaftEvent.SnapshotChunkRead(3, 7, SNAPSHOT, 3, 0, new byte[3]));
         assertEquals(3, only(sent(InstallSnapshot.class)).to());
+    }
+
+    @Test
+    void chunkForAnotherNodeIsDroppedIfItIsReadAfterAnElectionHasBegun() {
+        node.start();
+        receive(new ServeChunk(2, 1, 1, 3, 7, 8, LogPosition.START, 0, SNAPSHOT.index()));
+        tickAfter(ELECTION_MAX);
+        assertEquals(2, sent(PreVote.class).size());
+        node.step(new RaftEvent.SnapshotChunkRead(3, 7, SNAPSHOT, 3, 0, new byte[3]));
+        assertEquals(List.of(), List.copyOf(cluster.network));
     }
 
     @Test

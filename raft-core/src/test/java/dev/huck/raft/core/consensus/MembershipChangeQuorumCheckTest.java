@@ -286,4 +286,26 @@ class MembershipChangeQuorumCheckTest {
         late.forEach(cluster::deliver);
         assertEquals(VotingStatus.JOINING, voting(4));
     }
+
+    @Test
+    void expiredRoundOfAPromotionIsRepeatedAtTheNextTickAndNotAfterAnyEvent() {
+        ScriptedPeers peers = new ScriptedPeers(3);
+        // The round then expires between two regular heartbeats.
+        peers.pass(ScriptedRaftCluster.SETTINGS.heartbeatNanos() / 2, 2);
+        peers.change(new ConfigurationChange.Add(ScriptedRaftCluster.member(4, VotingStatus.JOINING)));
+        long last = peers.raft.last().index();
+        peers.acknowledge(2, last);
+        peers.acknowledge(4, last);
+        long half = ScriptedRaftCluster.SETTINGS.electionMinNanos() / 2;
+        peers.pass(half, 4);
+        // A recovering voter's reply keeps the leader in office, but does not count for the promotion.
+        peers.receive(peers.reply(3, peers.replication.newestRound(), last, 7, last));
+        peers.pass(half - 1, 4);
+        long round = peers.replication.newestRound();
+        peers.cluster.now++;
+        peers.propose(100);
+        assertEquals(round, peers.replication.newestRound());
+        peers.node.step(new RaftEvent.Tick());
+        assertEquals(round + 1, peers.replication.newestRound());
+    }
 }

@@ -117,7 +117,7 @@ class RaftLogTest {
             log.load(sized(index, 100));
         }
         assertCached(8001, 2000 * 100, log);
-        assertTrue(log.cacheSlots() <= 2 * 2000, log.cacheSlots() + " slots");
+        assertTrue(log.cacheSlots() >= 2000 && log.cacheSlots() <= 2 * 2000, log.cacheSlots() + " slots");
         log.compact(10_000);
         assertEquals(0, log.cacheSlots());
     }

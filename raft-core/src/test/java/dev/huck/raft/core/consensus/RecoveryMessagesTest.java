@@ -45,7 +45,7 @@ class RecoveryMessagesTest extends SingleNodeTestBase {
 
     private void reply(long from, boolean recovering, LogPosition last, Configuration configuration) {
         queried();
-        receive(new RecoveryQueryReply(from, 1, 1, query, from, recovering, false, last, configuration));
+        receive(new RecoveryQueryReply(from, 1, raft().term(), query, from, recovering, false, last, configuration));
     }
 
     /** Lets both other voters reply that they are recovering too. */
@@ -197,6 +197,21 @@ class RecoveryMessagesTest extends SingleNodeTestBase {
         reply(2, false, at(5, 1), withFour);
         reply(3, false, at(9, 1), newest);
         assertEquals(List.of(), acceptedLosses());
+    }
+
+    /** Node 4 appended its configuration as the leader of term 2, and has missed that node 2 replaced node 3 in term 3. */
+    @Test
+    void configurationOfAnEarlierTermAtTheSameIndexDoesNotDecideWhoseLogsCount() {
+        Configuration current = voters(5, 1, 2, 4);
+        store(2, 3, 3);
+        node.disk.add(entry(current, 3));
+        start();
+        tickAfter(ELECTION_MAX);
+        for (int round = 0; round < 2; round++) {
+            reply(2, true, at(9, 3), current);
+            reply(4, false, at(5, 2), voters(5, 1, 3, 4));
+        }
+        assertEquals(List.of(at(9, 3)), acceptedLosses());
     }
 
     /** Lets the node accept the loss of its damaged entry 3, which no other node has, and of entry 4 after it. */

@@ -13,6 +13,7 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.Disk;
@@ -53,7 +54,7 @@ public final class ManualCluster {
     private final ManualEventThread thread = new ManualEventThread();
     private final Map<String, Gateway> gateways = new HashMap<>();
 
-    /** Selects the messages that are lost. */
+    /** Selects the messages of the default group that are lost. */
     public Predicate<PeerEnvelope> loses = envelope -> false;
 
     /** Returns the address of the node with the given number. */
@@ -276,10 +277,14 @@ public final class ManualCluster {
         }
 
         private void deliver(String address, byte[] frame) {
-            PeerEnvelope envelope = assertDoesNotThrow(() -> PeerCodec.decode(frame));
-            sent.add(envelope);
+            boolean isLost = false;
+            if (!GroupHost.isForGroups(frame)) {
+                PeerEnvelope envelope = assertDoesNotThrow(() -> PeerCodec.decode(frame));
+                sent.add(envelope);
+                isLost = loses.test(envelope);
+            }
             Gateway receiver = gateways.get(address);
-            if (receiver != null && !loses.test(envelope)) {
+            if (receiver != null && !isLost) {
                 receiver.received(frame);
             }
         }

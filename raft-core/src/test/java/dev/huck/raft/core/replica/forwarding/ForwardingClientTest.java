@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
 import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
 import dev.huck.raft.core.model.message.ForwardingMessage.LinkClosed;
@@ -194,5 +195,20 @@ final class ForwardingClientTest {
         shell.manualThread.advanceTime(5 * raft.configuration().settings().heartbeatNanos());
         client.flush();
         assertEquals(List.of(new OutstandingCommands(1, LEADER, LINK, 1, List.of(0L), List.of())), sent);
+    }
+
+    @Test
+    void commandOfADisconnectedClientIsCancelledOnceItBlocksAlthoughRepliesCameOutOfOrder() {
+        ClientRequest blocking = new FakeWriteRequest(3, ClientRequest.NO_RANK);
+        client.add(new FakeWriteRequest(2, ClientRequest.NO_RANK), 0);
+        client.add(blocking, 0);
+        openLink(LEADER);
+        client.answered(new ReplyBatch(LEADER, 1, LINK, List.of(new ForwardedReply(1, 5, new byte[] {1}))));
+        sent.clear();
+        client.abandoned(blocking);
+        assertEquals(List.of(), sent);
+        client.answered(new ReplyBatch(LEADER, 1, LINK, List.of(new ForwardedReply(2, 6, new byte[0]))));
+        assertEquals(List.of(new ClientDisconnected(1, LEADER, LINK, 3)), sent);
+        assertEquals(List.of("answered", ReplicationErrors.UNKNOWN), outcomes);
     }
 }

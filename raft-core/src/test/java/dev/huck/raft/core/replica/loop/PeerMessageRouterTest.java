@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.Member;
@@ -27,10 +29,17 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage.TransportReply;
 import dev.huck.raft.core.model.message.TransportMessage.TransportRequest;
+import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -112,5 +121,43 @@ final class PeerMessageRouterTest {
         JoinReply reply = leader.sent(JoinReply.class).get(0);
         assertFalse(reply.accepted());
         assertTrue(reply.message().startsWith("ERR this cluster has groups"), reply.message());
+    }
+
+    /** The default group would admit it as a learner. */
+    @Test
+    void nodeThatAsksToJoinFiveVotersOfAFurtherGroupIsToBecomeAVoter() {
+        List<RaftNode> nodes = new ArrayList<>();
+        for (int number = 1; number <= GroupDirectory.MAX_VOTERS; number++) {
+            TestNode folder = cluster.new TestNode(10 + number);
+            TestNode host = cluster.new TestNode(number) {
+                @Override
+                public NodeEnvironment openReplicaFolder(String name) {
+                    return folder;
+                }
+            };
+            nodes.add(host.start(
+                            number == 1 ? Options.builder() : Options.builder().join(ManualCluster.address(1)))
+                    .node);
+            cluster.run(500);
+        }
+        cluster.await(nodes.get(0).groups().create("orders", Groups.DEFAULT, GroupDirectory.MAX_VOTERS));
+        cluster.run(500);
+        RaftNode leader = nodes.stream()
+                .map(node -> (RaftNode) node.groups().replica("orders").orElseThrow())
+                .filter(replica -> replica.status().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow();
+        Member newcomer =
+                new Member(9, "n9", ManualCluster.address(9), VotingStatus.JOINING, SupportedVersions.CURRENT);
+        JoinRequest request = new JoinRequest(newcomer, false, false, NodeTestEnvironment.basis(leader));
+        long groupId = nodes.get(0).groups().list().stream()
+                .filter(group -> group.name().equals("orders"))
+                .findFirst()
+                .orElseThrow()
+                .id();
+        leader.received(PeerCodec.encode(
+                new PeerEnvelope(0, groupId, 0, newcomer.address(), new DataDirectoryIncarnation(1, 1), 0, request)));
+        cluster.run(0);
+        assertEquals(newcomer, leader.raft().configuration().member(9));
     }
 }

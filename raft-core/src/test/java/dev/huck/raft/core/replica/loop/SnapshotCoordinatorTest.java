@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogPosition;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,5 +119,16 @@ final class SnapshotCoordinatorTest {
         coordinator.saved(POSITION);
         assertEquals(List.of("captured"), steps);
         assertEquals(List.of(), events);
+    }
+
+    @Test
+    void requestDuringASnapshotIsAnsweredByThatSnapshot() {
+        SnapshotCoordinator coordinator = coordinator(Options.builder(), shell.snapshots);
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        coordinator.capture();
+        coordinator.request(LogPosition.START, index);
+        assertFalse(index.isDone());
+        coordinator.saved(POSITION);
+        assertEquals(POSITION.index(), index.getNow(0L));
     }
 }

@@ -146,6 +146,17 @@ class IncarnationTrackerTest {
         assertEquals(List.of(), delivered);
     }
 
+    @Test
+    void copyIsRefusedEvenIfNoIncarnationOfTheMemberIsRecorded() {
+        IncarnationTracker tracker = trackerKnowing(0);
+        receive(tracker, 2, SECOND, "copy:2");
+        long call = ((MemberStatusMessage.StatusRequest) sent.get("host:2")).call();
+        tracker.onStatusAnswer(status(call, 2), "host:2");
+        assertEquals(new JoinMessage.OutdatedIncarnation(2, 2, 22, 2), sent.get("copy:2"));
+        disk.run();
+        assertEquals(Map.of(), record.seen());
+    }
+
     private static MemberStatusMessage.StatusReply status(long call, long store) {
         return new MemberStatusMessage.StatusReply(call, store, Role.FOLLOWER, Map.of());
     }
