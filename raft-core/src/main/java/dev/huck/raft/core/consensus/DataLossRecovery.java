@@ -210,13 +210,18 @@ final class DataLossRecovery {
     }
 
     /**
-     * Returns the newest configuration known to any node that replied: this node may have missed a configuration that
-     * is current on another node.
+     * Returns the configuration of the most up-to-date log: this node may have missed a configuration that is current
+     * on another node. The configurations' indexes can't decide, because a deposed leader may have appended one at a
+     * higher index than the current one.
      */
     private Configuration newestConfiguration() {
         Configuration newest = raft.configuration();
+        LogPosition end = raft.repair.restorablePosition();
         for (RecoveryQueryReply answer : answers.values()) {
-            newest = answer.configuration().index() > newest.index() ? answer.configuration() : newest;
+            if (LogEntryCodec.isMoreUpToDate(answer.last(), end)) {
+                end = answer.last();
+                newest = answer.configuration();
+            }
         }
         CoverageMark.RECOVERY_ASKS_NEWER_CONFIGURATION.reachIf(
                 newest.index() > raft.configuration().index());
