@@ -69,13 +69,21 @@ public final class DataLossBudget {
      * lost a few entries still votes, and a node without a log does not.
      */
     boolean mayLoseLog(SimHost host) {
-        Configuration last = host.configuration();
-        return mayLoseData(host)
-                && (last.members().isEmpty()
-                        || last.isQuorum(store -> {
-                            SimHost other = invariants.host(store);
-                            return other != null && other != host && !other.hasLostLog();
-                        }));
+        if (!mayLoseData(host) || !isQuorumOfLogsWithout(host, host.configuration())) {
+            return false;
+        }
+        // The host may have missed the newest configuration, or lost it in a power failure.
+        return hosts.stream()
+                .map(each -> coreOf(each, host))
+                .allMatch(core -> core == null || isQuorumOfLogsWithout(host, core.configuration()));
+    }
+
+    private boolean isQuorumOfLogsWithout(SimHost host, Configuration configuration) {
+        return configuration.members().isEmpty()
+                || configuration.isQuorum(store -> {
+                    SimHost other = invariants.host(store);
+                    return other != null && other != host && !other.hasLostLog();
+                });
     }
 
     /**
