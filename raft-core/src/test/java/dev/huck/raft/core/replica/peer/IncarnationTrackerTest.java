@@ -50,7 +50,7 @@ class IncarnationTrackerTest {
             Configuration.Settings.DEFAULT);
     private NodeRecord record = NodeRecord.create(1, "n1", 1, "host:1", 1, "boot", Durability.HIGH);
 
-    /** Returns a tracker that has recorded the first incarnation of so many stores, from store 2 on. */
+    /** Returns a tracker that has recorded the first incarnation of this number of stores, from store 2 on. */
     private IncarnationTracker trackerKnowing(int stores) {
         record = record.withSeen(
                 LongStream.range(2, 2L + stores).boxed().collect(Collectors.toMap(id -> id, id -> FIRST)));
