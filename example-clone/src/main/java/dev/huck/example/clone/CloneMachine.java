@@ -335,7 +335,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         return new VersionRange(
                 1,
                 ScriptEngineLoader.isAvailable()
-                        ? CommandVersionGate.NODE_LIMITS_VERSION
+                        ? CommandVersionGate.REDIS_8_VERSION
                         : CommandVersionGate.REDIS_7_0_VERSION);
     }
 

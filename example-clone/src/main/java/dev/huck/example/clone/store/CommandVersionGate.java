@@ -37,6 +37,10 @@ public final class CommandVersionGate {
 
     /** The command version that enables {@link MemoryGrants} and replication to followers, and sends a shard only the scripts that it lacks. */
     public static final int NODE_LIMITS_VERSION = 5;
+
+    /** The command version that enables the additions of Redis 8, short effects for followers, and a standby's second copy. */
+    public static final int REDIS_8_VERSION = 6;
+
     /** The write commands of the first release, in which {@code SET} had no options. */
     private static final Set<String> VERSION_1_WRITES = Set.of(
             "append",
@@ -75,6 +79,11 @@ public final class CommandVersionGate {
      */
     public static boolean isBeforeRedis74(ReadContext context) {
         return context instanceof WriteContext write && write.version() < REDIS_7_4_VERSION;
+    }
+
+    /** Like {@link #isBeforeRedis74}, for {@link #REDIS_8_VERSION}. */
+    public static boolean isBeforeRedis8(ReadContext context) {
+        return context instanceof WriteContext write && write.version() < REDIS_8_VERSION;
     }
 
     /** Whether a log entry may restore a payload of Redis 8.10 or Valkey 9.2, which earlier command versions refuse. */
