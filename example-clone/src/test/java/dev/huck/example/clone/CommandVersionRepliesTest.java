@@ -75,6 +75,26 @@ class CommandVersionRepliesTest {
         assertStartsWith("ERR not done: some nodes", ((Result.Error) refused).message());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    BITOP DIFF d k k                             | -ERR syntax error
+                    XADD s ACKED IDMP p i * f v                  | -ERR Invalid stream ID
+                    XADD s MAXLEN ~ 9 IDMPAUTO p * f v           | -ERR Invalid stream ID
+                    XREADGROUP GROUP g c CLAIM 0 STREAMS s >     | -ERR syntax error
+                    SET k b IFDEQ 0123456789abcdef               | -ERR Huck does not compute digests
+                    DELEX k IFDNE 0123456789abcdef               | -ERR Huck does not compute digests
+                    """)
+    void syntaxOfRedis8IsRefusedWhileAMemberIsOlderAndFailsAsBeforeIfItIsLogged(String line, String error) {
+        int version = CommandVersionGate.NODE_LIMITS_VERSION;
+        SynchronousTestNode node = filledNode(version);
+        node.send("MULTI");
+        assertStartsWith("ERR not done: some nodes", ((Result.Error) node.line(line)).message());
+        assertStartsWith(error, logged(version, line));
+    }
+
     @Test
     void scriptMayCallABlockingCommandOnlyUnderTheNewVersion() {
         String script = "return redis.call('BLPOP', 'none', 0) or 7";

@@ -30,7 +30,7 @@ public final class CommandVersionGate {
     /** The command version that enables scripts. A node without a script engine does not support this version. */
     public static final int SCRIPTS_VERSION = 3;
     /**
-     * The command version that enables the commands of Redis 7.4 and later ({@link Redis74Syntax}), and their behaviour
+     * The command version that enables the commands of Redis 7.4 and later ({@link SyntaxVersions}), and their behaviour
      * where it differs from Redis 7.0. It includes scripts.
      */
     public static final int REDIS_7_4_VERSION = 4;
@@ -124,35 +124,56 @@ public final class CommandVersionGate {
 
     /** Whether the command version of a log entry does not have a command of this name. */
     public static boolean lacksCommand(WriteContext context, Command command) {
-        return isBeforeRedis74(context)
-                && (Redis74Syntax.isNewCommand(command) || Redis74Syntax.isNewInLogEntry(command));
+        return lacksCommand(context.version(), command);
+    }
+
+    private static boolean lacksCommand(int version, Command command) {
+        return SyntaxVersions.lacksName(version, command)
+                || (version < REDIS_7_4_VERSION && Redis74Syntax.isNewInLogEntry(command));
+    }
+
+    /** Whether the ACL checks of an entry's command version do not know a command. */
+    public static boolean isUnknownToAcl(WriteContext context, Command command) {
+        return lacksVersion5Command(context, command)
+                || SyntaxVersions.lacksName(Math.max(context.version(), REDIS_7_4_VERSION), command)
+                || (isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command));
     }
 
     /** Returns those of the commands whose names the command version of a log entry has. */
     public static List<Command> knownCommands(WriteContext context, List<Command> commands) {
-        return isBeforeRedis74(context)
+        return isBeforeRedis8(context)
                 ? commands.stream().filter(each -> !lacksCommand(context, each)).toList()
                 : commands;
     }
 
-    /** Fails a command within a log entry if the entry's command version lacks the command or one of its options. */
-    public static void requireKnownSyntax(WriteContext context, Command command) {
-        CommandException error = isBeforeRedis74(context) ? Redis74Syntax.earlierError(command) : null;
-        if (error != null) {
-            throw error;
-        }
+    /** Returns a command that the parsers refuse if it has an option that the entry's command version lacks. */
+    public static Command withNewOptionUnknown(WriteContext context, Command command) {
+        return SyntaxVersions.withNewOptionUnknown(context.version(), command);
+    }
+
+    /** Whether a command version lacks a command, or one of its options. */
+    private static boolean lacksSyntax(int version, Command command) {
+        return lacksCommand(version, command)
+                || SyntaxVersions.lacksOption(version, command)
+                || (version < REDIS_7_4_VERSION && Redis74Syntax.earlierError(command) != null);
     }
 
     /** Runs a command within a log entry, with the syntax and the error messages of the entry's command version. */
     public static void run(CommandTable commands, WriteContext context, Command command, Reply reply)
             throws IOException {
+        if (lacksCommand(context, command)) {
+            throw CommandException.unknown(command);
+        }
         if (!isBeforeRedis74(context)) {
-            commands.run(context, command, reply);
+            commands.run(context, withNewOptionUnknown(context, command), reply);
             return;
         }
-        requireKnownSyntax(context, command);
+        CommandException error = Redis74Syntax.earlierError(command);
+        if (error != null) {
+            throw error;
+        }
         try {
-            commands.run(context, Redis74Syntax.withNewOptionUnknown(command), reply);
+            commands.run(context, withNewOptionUnknown(context, command), reply);
         } catch (CommandException e) {
             throw Redis74Syntax.withEarlierMessage(e);
         }
@@ -161,19 +182,21 @@ public final class CommandVersionGate {
     /** Refuses a command that is about to be proposed, if a member is known to lack the command or one of its options. */
     public static void checkSyntaxBeforeProposal(Caller caller, Command command) {
         int inUse = caller.version();
-        if (inUse != 0 && inUse < REDIS_7_4_VERSION && Redis74Syntax.isNew(command)) {
+        if (inUse != 0 && lacksSyntax(inUse, command)) {
             throw inUse == REDIS_7_0_VERSION ? noScriptEngineError() : oldMembersError();
         }
     }
 
     /** Dispatches a command from a table, both when the command is routed and when it is applied. */
     public void dispatch(CommandTable commands, Applier applier, Command command) {
-        CommandSpec spec = appliedVersion >= REDIS_7_4_VERSION ? null : specOfNewWrite(commands, command);
+        int applied = appliedVersion;
+        boolean mayBeNew = applied < REDIS_7_4_VERSION || (applied < REDIS_8_VERSION && lacksSyntax(applied, command));
+        CommandSpec spec = mayBeNew ? specOfNewWrite(commands, command) : null;
         if (spec == null) {
             commands.dispatch(applier, command);
             return;
         }
-        if (applier.caller() != Caller.NONE || !Redis74Syntax.isNew(command)) {
+        if (applier.caller() != Caller.NONE || !lacksSyntax(SCRIPTS_VERSION, command)) {
             spec.accept(command);
         }
         rejectIfOldMembers(applier.caller());

@@ -154,7 +154,7 @@ public final class Database {
 
     /** Runs a command of a script or transaction, and counts its lookups if it is a read. */
     public void runNested(CommandTable table, WriteContext context, Command command, Reply reply) throws IOException {
-        CommandSpec spec = table.spec(command);
+        CommandSpec spec = CommandVersionGate.lacksCommand(context, command) ? null : table.spec(command);
         isInNestedRead = spec != null && spec.flags().contains("readonly");
         crossSlotCheck.onNestedCommand(spec, command);
         try {

@@ -3,7 +3,6 @@ package dev.huck.example.clone.command.script;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandVersionGate;
-import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -119,9 +118,7 @@ public final class ScriptAcl {
     /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */
     boolean isPermitted(WriteContext context, Command command) {
         Permission permission = context.permission(name, command, false);
-        if (permission == Permission.UNKNOWN_COMMAND
-                || CommandVersionGate.lacksVersion5Command(context, command)
-                || (CommandVersionGate.isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command))) {
+        if (permission == Permission.UNKNOWN_COMMAND || CommandVersionGate.isUnknownToAcl(context, command)) {
             throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
         }
         return permission == Permission.GRANTED;

@@ -170,8 +170,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         boolean isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
         if (spec == null
                 || (spec.flags().contains("admin") && CommandVersionGate.lacksVersion5Command(context, command))
-                || (isBeforeRedis74
-                        && (Redis74Syntax.isNewCommand(command) || Redis74Syntax.isNewInLogEntry(command)))) {
+                || CommandVersionGate.lacksCommand(context, command)) {
             throw new CommandException("ERR Unknown Redis command called from script");
         }
         if (!spec.arity().accepts(command.count()) || (isBeforeRedis74 && Redis74Syntax.hasNewArity(command))) {
@@ -187,7 +186,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
             throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
         }
         if (isBeforeRedis74) {
-            StreamReadOptions.checkInScript(command);
+            StreamReadOptions.checkInScript(CommandVersionGate.withNewOptionUnknown(context, command));
         }
         checkMemory(spec, command);
         if (settings.shard().exists()) {
