@@ -52,6 +52,7 @@ import dev.huck.example.clone.command.string.LcsCommand;
 import dev.huck.example.clone.command.string.StringCommands;
 import dev.huck.example.clone.command.string.SubstringCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
 import dev.huck.example.clone.command.zset.SortedSetAlgebraCommands;
@@ -92,6 +93,7 @@ import org.jspecify.annotations.Nullable;
 public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErrors {
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
+    private final ReadOnlyMode readOnly = new ReadOnlyMode();
     private final Database database;
     private final TransactionCommands transactions;
     private final ScriptCommands scripts;
@@ -123,11 +125,12 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         database = new Database(versionGate);
         ReadyKeys readyKeys = new ReadyKeys(database);
         eviction = new KeyEvictor(database);
-        transactions = new TransactionCommands(database, readyKeys, eviction);
-        scripts = new ScriptCommands(database, readyKeys, eviction);
-        imports = new RedisImportCommands(database, readyKeys, scripts);
+        scripts = new ScriptCommands(database, readyKeys, eviction, readOnly);
+        transactions = new TransactionCommands(database, readyKeys, eviction, scripts, readOnly);
+        imports = new RedisImportCommands(database, readyKeys, scripts, readOnly);
+        readOnly.setImportCheck(imports::isActive);
         stream = new ReplicationStream(database);
-        replication = new ReplicationCommands(database, stream, imports);
+        replication = new ReplicationCommands(database, stream, imports, readOnly);
         exports = new RdbSyncCommand(database, scripts, stream);
         shardCheck = new ShardCheckCommands(database);
         redelivery = new PopRedelivery(database);
@@ -140,6 +143,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         memory.setCommandTable(commands);
         growth.setCommandTable(commands);
         imports.setCommandTable(commands);
+        readOnly.setCommandTable(commands);
         eviction.setCommandTable(commands);
         transactions.setCommandTable(commands);
         scripts.setCommandTable(commands);
@@ -368,7 +372,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         CommandTable.Builder table = CommandTable.builder().around(handler -> {
             WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
             return stream.around(
-                    database.crossSlotCheck().around(imports.around(eviction.around(growth.around(notifying)))));
+                    database.crossSlotCheck().around(readOnly.around(eviction.around(growth.around(notifying)))));
         });
         new DatabaseCommands(database, readyKeys).declare(table);
         SelectedDatabaseApplier.declare(table);

@@ -99,8 +99,8 @@ class RedisImportCommandsTest {
         assertStartsWith("READONLY", ask("FLUSHALL"));
         ask("MULTI");
         ask("GET k");
-        ask("DEL k");
-        assertStartsWith("v READONLY", ask("EXEC"));
+        assertStartsWith("READONLY", ask("DEL k"));
+        assertStartsWith("EXECABORT", ask("EXEC"));
         ask("IMPORT END");
         assertEquals("OK", ask("SET k other"));
     }

@@ -93,13 +93,14 @@ class ReplicationCommandsTest {
         try (RespTestClient queued = new RespTestClient(port())) {
             ClusterPortFixture.pipeline(queued, "SET key 1", "MULTI", "INCR key");
             cluster.send("REPLICATION", "FENCE", "new.example:7481");
-            assertTrue(String.valueOf(queued.call("EXEC")).contains("has moved to new.example:7481"));
+            assertEquals("[EXECABORT]", ClusterPortFixture.pipeline(queued, "EXEC"));
         }
         restartFromASnapshot();
         assertEquals(
                 "[READONLY, READONLY, READONLY, READONLY, 1]",
                 send("INCR key", "EVAL return(redis.call('incr','key')) 0", "FLUSHALL", "FUNCTION FLUSH", "GET key"));
-        assertEquals("[OK, 2]", send("REPLICATION UNFENCE", "INCR key"));
+        assertEquals("[OK, READONLY, QUEUED, EXECABORT]", send("MULTI", "INCR key", "GET key", "EXEC"));
+        assertEquals("[OK, OK, QUEUED, [2]]", send("REPLICATION UNFENCE", "MULTI", "INCR key", "EXEC"));
     }
 
     @Test

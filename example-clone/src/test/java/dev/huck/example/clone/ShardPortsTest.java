@@ -99,6 +99,22 @@ class ShardPortsTest {
         assertEquals(2L, nodes.connectToUsualPort(0).call("DBSIZE"));
     }
 
+    @Test
+    void fenceAbortsATransactionOfAShardWhetherItComesBeforeOrAfterTheQueueing() throws Exception {
+        RespTestClient admin = nodes.connectToUsualPort(3);
+        RespTestClient client = nodes.connectToMaster(1);
+        assertEquals("[OK, QUEUED]", pipeline(client, "MULTI", "SET c 1"));
+        assertEquals("OK", admin.call("REPLICATION", "FENCE", "new:1"));
+        try {
+            assertContains(client.call("EXEC"), "EXECABORT Transaction discarded because of: READONLY");
+            assertEquals("[OK, READONLY, EXECABORT]", pipeline(admin, "MULTI", "SET c 1", "EXEC"));
+            assertEquals("[OK, QUEUED, [0]]", pipeline(client, "MULTI", "EXISTS c", "EXEC"));
+        } finally {
+            admin.call("REPLICATION", "UNFENCE");
+        }
+        assertEquals("[OK, QUEUED, [OK]]", pipeline(client, "MULTI", "SET c 1", "EXEC"));
+    }
+
     private static long epoch(RespTestClient client) throws IOException {
         return Long.parseLong(
                 client.call("CLUSTER", "INFO").toString().replaceAll("(?s).*cluster_my_epoch:(\\d+).*", "$1"));

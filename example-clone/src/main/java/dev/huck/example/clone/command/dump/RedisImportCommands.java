@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.raft.api.Applier;
@@ -14,7 +15,6 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.WriteHandler;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -45,14 +45,13 @@ public final class RedisImportCommands {
 
     private final Database database;
     private final ScriptCommands scripts;
+    private final ReadOnlyMode readOnly;
     private final RedisImportStepRunner steps;
     private CommandTable commands = CommandTable.EMPTY;
-    private RedisImportProgress progress = RedisImportProgress.NONE;
+    private volatile RedisImportProgress progress = RedisImportProgress.NONE;
 
-    /** Where the data went when this cluster was fenced; empty if it accepts writes. */
-    private String movedTo = "";
-
-    public RedisImportCommands(Database database, ReadyKeys readyKeys, ScriptCommands scripts) {
+    public RedisImportCommands(Database database, ReadyKeys readyKeys, ScriptCommands scripts, ReadOnlyMode readOnly) {
+        this.readOnly = readOnly;
         this.database = database;
         this.scripts = scripts;
         steps = new RedisImportStepRunner(database, readyKeys);
@@ -134,17 +133,9 @@ public final class RedisImportCommands {
         return command.is(0, "flush") || (command.count() == 7 && command.length(6) > 0);
     }
 
-    /** Whether an import is in progress. */
+    /** Whether an import is in progress. Any thread may ask. */
     public boolean isActive() {
         return progress.isActive();
-    }
-
-    String movedTo() {
-        return movedTo;
-    }
-
-    void setMovedTo(String place) {
-        movedTo = place;
     }
 
     /** See {@link RedisImportProgress#sourceMillis}. */
@@ -156,33 +147,6 @@ public final class RedisImportCommands {
     public OptionalLong lagMillis() {
         long upTo = progress.sourceMillis();
         return upTo == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, System.currentTimeMillis() - upTo));
-    }
-
-    /**
-     * Wraps a write handler so that it is refused during an import, and in a fenced cluster. Transactions and scripts may start, because their
-     * commands pass through this check too.
-     */
-    public WriteHandler around(WriteHandler handler) {
-        return (context, command, reply) -> {
-            if (isActive() && !(context instanceof RedisImportStepRunner.NonExpiringContext) && changesData(command)) {
-                throw new CommandException("READONLY this cluster is being filled by import or follow; it takes writes"
-                        + " when that is done, or after IMPORT END");
-            }
-            if (!movedTo.isEmpty()
-                    && !(context instanceof RedisImportStepRunner.NonExpiringContext)
-                    && changesData(command)) {
-                throw new CommandException("READONLY the data has moved to " + movedTo + ": connect to that cluster");
-            }
-            handler.run(context, command, reply);
-        };
-    }
-
-    private boolean changesData(Command command) {
-        CommandSpec spec = commands.spec(command);
-        return spec != null
-                && spec.flags().contains("write")
-                && !spec.flags().contains("internal")
-                && !spec.flags().contains("admin");
     }
 
     private static void checkRun(Command command) {
@@ -245,7 +209,7 @@ public final class RedisImportCommands {
                 throw new CommandException("INUSE the cluster has data, or another import has begun");
             }
             progress = RedisImportProgress.NONE.withRun(command.string(1));
-            movedTo = ""; // The data comes back.
+            readOnly.setMovedTo(""); // The data comes back.
         }
         reply.ok();
     }

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
@@ -142,7 +143,7 @@ final class RedisImportStepRunner {
      * A write context in which no key has expired. The key existed when the source server ran the command, however long
      * ago, and the source sends its own delete when a key expires.
      */
-    record NonExpiringContext(WriteContext write) implements WriteContext {
+    record NonExpiringContext(WriteContext write) implements WriteContext, ReadOnlyMode.ImportContext {
         @Override
         public boolean isPast(long nanos) {
             return false;

@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.dump;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
@@ -38,11 +39,14 @@ public final class ReplicationCommands {
     private final Database database;
     private final ReplicationStream stream;
     private final RedisImportCommands imports;
+    private final ReadOnlyMode readOnly;
 
-    public ReplicationCommands(Database database, ReplicationStream stream, RedisImportCommands imports) {
+    public ReplicationCommands(
+            Database database, ReplicationStream stream, RedisImportCommands imports, ReadOnlyMode readOnly) {
         this.database = database;
         this.stream = stream;
         this.imports = imports;
+        this.readOnly = readOnly;
     }
 
     public void declare(CommandTable.Builder table) {
@@ -53,14 +57,14 @@ public final class ReplicationCommands {
         table.write(
                 "replication|fence",
                 arity(2),
-                since5((context, command) -> imports.setMovedTo(command.string(1))),
+                since5((context, command) -> readOnly.setMovedTo(command.string(1))),
                 spec -> inAllGroups(spec)
                         .check(ReplicationCommands::checkPlace)
                         .help("Refuses all further writes, with an error that names the data's new place.", "place"));
         table.write(
                 "replication|unfence",
                 arity(1),
-                since5((context, command) -> imports.setMovedTo("")),
+                since5((context, command) -> readOnly.setMovedTo("")),
                 spec -> inAllGroups(spec).help("Accepts writes again."));
         table.write(
                 "replication|backlog",
@@ -142,7 +146,7 @@ public final class ReplicationCommands {
                 stream.earlierIds().stream()
                         .map(each -> List.of(each.id(), each.end()))
                         .toList());
-        fields.put("moved-to", imports.movedTo());
+        fields.put("moved-to", readOnly.movedTo());
         fields.put("is-standby", imports.isActive() ? 1 : 0);
         fields.put("backlog-size", stream.backlogBytes());
         reply.value(fields);
@@ -159,7 +163,7 @@ public final class ReplicationCommands {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("followers", Integer.toString(backlog == null ? 0 : backlog.readerCount()));
         lines.put("followed_backlog_bytes", Long.toString(backlog == null ? 0 : backlog.end() - backlog.first()));
-        lines.put("fenced", imports.movedTo().isEmpty() ? "0" : "1");
+        lines.put("fenced", readOnly.movedTo().isEmpty() ? "0" : "1");
         imports.lagMillis().ifPresent(lag -> lines.put("standby_lag_ms", Long.toString(lag)));
         return lines;
     }
@@ -167,7 +171,7 @@ public final class ReplicationCommands {
     /** Returns the snapshot's last section; null if all of its state is at the default, so that earlier releases can read the snapshot. */
     public @Nullable Snapshot capture() {
         CrossSlotCheck.State findings = database.crossSlotCheck().capture();
-        String movedTo = imports.movedTo();
+        String movedTo = readOnly.movedTo();
         if (stream.isDefault() && movedTo.isEmpty() && findings.equals(CrossSlotCheck.State.OFF)) {
             return null;
         }
@@ -181,7 +185,7 @@ public final class ReplicationCommands {
 
     public void restore(DataInput in) throws IOException {
         try {
-            imports.setMovedTo(in.readUTF());
+            readOnly.setMovedTo(in.readUTF());
         } catch (EOFException e) {
             return;
         }

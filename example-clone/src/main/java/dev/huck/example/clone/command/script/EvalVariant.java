@@ -47,6 +47,11 @@ enum EvalVariant {
         return NAMES.contains(command.name());
     }
 
+    /** Returns the variant of a command that {@link #includes} accepts. */
+    static EvalVariant of(Command command) {
+        return valueOf(command.name().toUpperCase(Locale.ROOT));
+    }
+
     /** Returns the command's specification. As in Redis, the specification lacks the {@code write} flag. */
     CommandSpec spec() {
         return CommandSpec.of(lowerCase(this), atLeast(2), "noscript", "stale", "skip_monitor", "no_mandatory_keys")

@@ -46,6 +46,11 @@ public final class ScriptAcl {
         return Command.of(AS, words);
     }
 
+    /** Returns the script's command inside a {@code script-as} command; any other command as it is. */
+    static Command unwrap(Command command) {
+        return command.name().equals(AS) && command.count() >= 2 ? command.carried(1) : command;
+    }
+
     void declare(CommandTable.Builder table) {
         // Like EVAL, this command lacks the write flag.
         table.write(AS, atLeast(2), this::run, spec -> CommandSpec.of(AS, atLeast(2), "internal", "may_grow")

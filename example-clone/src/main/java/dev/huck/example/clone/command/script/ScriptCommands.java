@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.script.EvalVariant.FirstArgument;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
@@ -47,6 +48,7 @@ public final class ScriptCommands {
     private final CommandTable common;
     private final ReadyKeys readyKeys;
     private final KeyEvictor eviction;
+    private final ReadOnlyMode readOnly;
     private final ReplicatedScriptCache cache = new ReplicatedScriptCache();
     private final FunctionRegistry libraries = new FunctionRegistry();
     private final ScriptAcl user = new ScriptAcl();
@@ -56,7 +58,8 @@ public final class ScriptCommands {
     private @Nullable ScriptEngine engine;
     private int engineRevision;
 
-    public ScriptCommands(Database database, ReadyKeys readyKeys, KeyEvictor eviction) {
+    public ScriptCommands(Database database, ReadyKeys readyKeys, KeyEvictor eviction, ReadOnlyMode readOnly) {
+        this.readOnly = readOnly;
         this.eviction = eviction;
         this.database = database;
         this.common = TransactionBuiltins.table(database);
@@ -212,7 +215,7 @@ public final class ScriptCommands {
         lua.check(code);
         cache.addEvaluated(script);
         if (ScriptShebang.isPresentIn(script.source())) {
-            admit(header.flags());
+            admit(context, header.flags());
         }
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
         runAtomically(() -> lua.run(
@@ -231,7 +234,7 @@ public final class ScriptCommands {
         if (isReadOnly && !mayOnlyRead) {
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
         }
-        admit(function.flags());
+        admit(context, function.flags());
         ScriptEngine lua = engine(revision(context));
         runAtomically(() -> lua.call(
                 library.code(),
@@ -240,8 +243,44 @@ public final class ScriptCommands {
                 reply));
     }
 
-    private void admit(Collection<String> flags) {
-        eviction.admitScript(!flags.contains(ScriptShebang.NO_WRITES), flags.contains(ScriptShebang.ALLOW_OOM));
+    /** As in Redis, a function, or a script with a shebang, is refused as a whole if its flags let it write. */
+    private void admit(WriteContext context, Collection<String> flags) {
+        boolean mayWrite = !flags.contains(ScriptShebang.NO_WRITES);
+        String refusal = mayWrite && !CommandVersionGate.isBeforeRedis8(context) ? readOnly.refusal(context) : null;
+        if (refusal != null) {
+            throw new CommandException(refusal);
+        }
+        eviction.admitScript(mayWrite, flags.contains(ScriptShebang.ALLOW_OOM));
+    }
+
+    /** Whether a command runs a script or a function. */
+    public static boolean runsScript(Command command) {
+        return EvalVariant.includes(command);
+    }
+
+    /** Whether a command runs a function, or a script with a shebang, that lacks the flag {@code no-writes}. */
+    public boolean declaresWrites(Command logged) {
+        try {
+            Command command = ScriptAcl.unwrap(logged);
+            Collection<String> flags = runsScript(command) && command.count() > 0 ? declaredFlags(command) : null;
+            return flags != null && !flags.contains(ScriptShebang.NO_WRITES);
+        } catch (CommandException malformed) {
+            return false; // The command gets this error when it runs.
+        }
+    }
+
+    /** Returns null for a script without a shebang, and for an unknown script or function. */
+    private @Nullable Collection<String> declaredFlags(Command eval) {
+        FirstArgument target = EvalVariant.of(eval).target;
+        if (target == FirstArgument.FUNCTION) {
+            FunctionLibrary library = libraries.withFunction(eval.string(0));
+            Function function = library == null ? null : library.function(eval.string(0));
+            return function == null ? null : function.flags();
+        }
+        Script script = target == FirstArgument.SHA1 ? cache.find(eval.string(0)) : cache.named(eval.bytes(0));
+        return script != null && ScriptShebang.isPresentIn(script.source())
+                ? ScriptShebang.of(script.source()).flags()
+                : null;
     }
 
     private interface ScriptBody {

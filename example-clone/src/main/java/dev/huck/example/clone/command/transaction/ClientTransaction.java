@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
@@ -49,6 +50,9 @@ public final class ClientTransaction implements Caller.Transaction {
 
     private final List<WatchedKeys> watches = new ArrayList<>();
     private final List<Command> queued = new ArrayList<>();
+    /** For each queued command that a read has to accept, whether the read has done so. */
+    private final List<AtomicBoolean> confirmations = new ArrayList<>();
+
     private int watchedKeyCount;
     private boolean isOpen;
     /** The encoded size of the queued commands in the log. */
@@ -94,6 +98,20 @@ public final class ClientTransaction implements Caller.Transaction {
         hold(caller, kept.heldBytes() + OBJECT_OVERHEAD_BYTES);
     }
 
+    /** Makes {@code EXEC} fail unless the returned action has run by then. Any thread may run the action. */
+    Runnable requireConfirmation() {
+        AtomicBoolean isConfirmed = new AtomicBoolean();
+        if (!isAborted) {
+            confirmations.add(isConfirmed);
+        }
+        return () -> isConfirmed.set(true);
+    }
+
+    /** Whether all actions of {@link #requireConfirmation} have run. */
+    boolean isConfirmed() {
+        return confirmations.stream().allMatch(AtomicBoolean::get);
+    }
+
     private void hold(Caller caller, long more) {
         heldBytes += more;
         if (!caller.holds(heldBytes)) {
@@ -127,6 +145,7 @@ public final class ClientTransaction implements Caller.Transaction {
     private void abort(Caller caller) {
         isAborted = true;
         queued.clear();
+        confirmations.clear();
         watches.clear();
         watchedKeyCount = 0;
         heldBytes = 0;

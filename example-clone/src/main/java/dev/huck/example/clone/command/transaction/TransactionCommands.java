@@ -4,7 +4,9 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.memory.KeyEvictor;
+import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.command.transaction.ClientTransaction.WatchedKeys;
 import dev.huck.example.clone.store.CommandVersionGate;
@@ -41,11 +43,17 @@ public final class TransactionCommands {
      */
     static final String LEAN = "lean-transaction";
 
+    private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
     private static final String[] FLAGS = {"noscript", "loading", "stale", "fast", "allow_busy"};
+
+    /** The argument of a read that looks at no key, which the default group of a cluster with shards answers too. */
+    private static final Command WITHOUT_KEYS = Command.of("multi");
 
     private final Database database;
     private final ReadyKeys readyKeys;
     private final KeyEvictor eviction;
+    private final ScriptCommands scripts;
+    private final ReadOnlyMode readOnly;
     private final CommandTable common;
     /** The routing handlers, by command name. */
     private final Map<String, RoutingHandler> routingHandlers = new HashMap<>();
@@ -58,10 +66,17 @@ public final class TransactionCommands {
         void handle(Applier applier, Command command, ClientTransaction transaction);
     }
 
-    public TransactionCommands(Database database, ReadyKeys readyKeys, KeyEvictor eviction) {
+    public TransactionCommands(
+            Database database,
+            ReadyKeys readyKeys,
+            KeyEvictor eviction,
+            ScriptCommands scripts,
+            ReadOnlyMode readOnly) {
         this.database = database;
         this.readyKeys = readyKeys;
         this.eviction = eviction;
+        this.scripts = scripts;
+        this.readOnly = readOnly;
         this.common = TransactionBuiltins.table(database);
     }
 
@@ -235,7 +250,34 @@ public final class TransactionCommands {
     private void queue(Applier applier, Command command, ClientTransaction transaction) {
         accept(command, transaction, applier.caller());
         transaction.add(applier.caller(), command);
-        applier.reply(reply -> reply.simple("QUEUED"));
+        if (!mayBeRefused(command)) {
+            applier.reply(reply -> reply.simple("QUEUED"));
+            return;
+        }
+        // This replica may lag, so a linearizable read decides. Otherwise it would refuse writes after a promotion.
+        Runnable confirm = transaction.requireConfirmation();
+        applier.readHere(
+                (context, ignored, reply) -> {
+                    String refusal = readOnly.refusal(context);
+                    if (refusal != null && isWrite(command)) {
+                        reply.error(refusal);
+                    } else {
+                        confirm.run();
+                        reply.simple("QUEUED");
+                    }
+                },
+                WITHOUT_KEYS);
+    }
+
+    /** A shard gets the commands only together with {@code EXEC}, whose error then gives the reason. */
+    private boolean mayBeRefused(Command command) {
+        return readOnly.isOn()
+                && !database.settings().shard().exists()
+                && (readOnly.changesData(command) || ScriptCommands.runsScript(command));
+    }
+
+    private boolean isWrite(Command command) {
+        return readOnly.changesData(command) || scripts.declaresWrites(command);
     }
 
     private void exec(Applier applier, Command exec, ClientTransaction transaction) {
@@ -250,16 +292,19 @@ public final class TransactionCommands {
         }
         caller.attach(null);
         if (transaction.isAborted()) {
-            throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+            throw new CommandException(ABORTED);
         }
         transaction.check(caller);
         String name = transaction.takesMemory(commands) ? TRANSACTION : LEAN;
         transaction.checkEndsIn(caller.database());
-        if (transaction.isExact() && !transaction.hasInfo()) {
+        if (transaction.isExact() && transaction.isConfirmed() && !transaction.hasInfo()) {
             applier.replace(transaction.command(name));
         } else {
             // The command is built only after WATCH and the client's other earlier commands have been answered.
             applier.prepare(() -> {
+                if (!transaction.isConfirmed()) {
+                    throw new CommandException(ABORTED);
+                }
                 transaction.answerInfo(caller);
                 return transaction.command(name);
             });
@@ -340,6 +385,10 @@ public final class TransactionCommands {
 
     private void run(WriteContext context, Command command, Reply reply) throws IOException {
         LoggedTransaction parts = LoggedTransaction.of(command);
+        String refusal = CommandVersionGate.isBeforeRedis8(context) ? null : readOnly.refusal(context);
+        if (refusal != null && parts.commands.stream().anyMatch(this::isWrite)) {
+            throw new CommandException("EXECABORT Transaction discarded because of: " + refusal);
+        }
         eviction.admitTransaction(CommandVersionGate.knownCommands(context, parts.commands));
         for (WatchedKey watched : parts.watched) {
             database.crossSlotCheck().onWatchedKey(watched.key);

@@ -270,7 +270,7 @@ final class ReadExecutor {
     }
 
     private boolean readsKeys(QueuedRead read) {
-        Command command = read.command();
+        Command command = read.argument() != null ? read.argument() : read.command();
         CommandSpec spec = command == null ? null : state.machine().commands().spec(command);
         // An administrative read, such as the status of an import, is about the group itself.
         return spec == null

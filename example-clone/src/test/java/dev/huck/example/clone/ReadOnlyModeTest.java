@@ -1,0 +1,125 @@
+package dev.huck.example.clone;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a fenced cluster and a standby treat transactions and scripts as a replica of Redis 8.8 does. */
+class ReadOnlyModeTest {
+    private static final String FENCE = "REPLICATION FENCE elsewhere:1";
+    private static final String STANDBY = "IMPORT BEGIN run ANYWAY";
+    private static final String PUBLISH = "return redis.call('publish', 'channel', 'message')";
+
+    private final SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
+
+    @BeforeEach
+    void useCurrentVersion() {
+        node.version(CommandVersionGate.REDIS_8_VERSION);
+    }
+
+    private void operator(String line) {
+        assertFalse(
+                node.connect().ask(DumpPayloadSamples.command(line)).result().isError());
+    }
+
+    private String ask(String line) {
+        return ask(DumpPayloadSamples.command(line));
+    }
+
+    private String ask(Command command) {
+        Result reply = node.send(command);
+        return reply instanceof Result.Error error
+                ? error.message()
+                : reply instanceof Result.Simple simple ? simple.text() : reply.toString();
+    }
+
+    private static void assertStartsWith(String expected, String reply) {
+        assertTrue(reply.startsWith(expected), reply);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FENCE, STANDBY})
+    void writeIsNotQueuedAndNothingOfItsTransactionRuns(String cause) {
+        operator(cause);
+        ask("MULTI");
+        assertEquals("QUEUED", ask("PUBLISH channel message"));
+        assertStartsWith("READONLY", ask("SET key 1"));
+        operator(cause.equals(FENCE) ? "REPLICATION UNFENCE" : "IMPORT END");
+        assertEquals("EXECABORT Transaction discarded because of previous errors.", ask("EXEC"));
+        assertEquals(List.of(), node.published());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FENCE, STANDBY})
+    void refusalThatBeginsAfterTheQueueingAbortsTheWholeTransaction(String cause) {
+        ask("SELECT 2");
+        ask("MULTI");
+        ask("PUBLISH channel message");
+        assertEquals("QUEUED", ask("DEL key"));
+        operator(cause);
+        assertStartsWith("EXECABORT Transaction discarded because of: READONLY", ask("EXEC"));
+        assertEquals(List.of(), node.published());
+    }
+
+    @Test
+    void transactionWithoutAWriteRuns() {
+        operator(FENCE);
+        ask("MULTI");
+        ask("GET key");
+        assertEquals("QUEUED", ask(Command.of("EVAL", PUBLISH, 0)));
+        assertFalse(node.send("EXEC").isError());
+        assertEquals(List.of("channel message"), node.published());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FENCE, STANDBY})
+    void scriptWhoseFlagsAllowWritesIsRefusedBeforeItStarts(String cause) {
+        String sha = node.send("SCRIPT", "LOAD", "#!lua\n" + PUBLISH).asString();
+        node.send("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() " + PUBLISH + " end)");
+        List<Command> scripts = List.of(
+                Command.of("EVAL", "#!lua\n" + PUBLISH, 0), Command.of("EVALSHA", sha, 0), Command.of("FCALL", "f", 0));
+        SynchronousTestNode.TestClient early = node.connect();
+        early.send("MULTI");
+        early.ask(scripts.get(2));
+        operator(cause);
+        assertTrue(early.send("EXEC").toString().contains("EXECABORT"));
+        for (Command script : scripts) {
+            assertStartsWith("READONLY", ask(script));
+            ask("MULTI");
+            assertStartsWith("READONLY", ask(script));
+            assertStartsWith("EXECABORT", ask("EXEC"));
+        }
+        assertEquals(List.of(), node.published());
+        assertEquals(1, node.send("EVAL", "#!lua flags=no-writes\nreturn 1", 0).asLong());
+        assertStartsWith("READONLY", ask(Command.of("EVAL", "return redis.call('set', 'key', 1)", 0)));
+    }
+
+    @Test
+    void standbyPointsToItsSourceAndToPromote() {
+        operator(STANDBY);
+        String error = ask("SET key 1");
+        assertTrue(error.contains("source") && error.contains("promote") && !error.contains("IMPORT END"), error);
+    }
+
+    @Test
+    void entriesOfVersion5KeepTheirReplies() {
+        node.version(CommandVersionGate.NODE_LIMITS_VERSION);
+        ask("MULTI");
+        ask("SET key 1");
+        ask("PUBLISH channel message");
+        operator(STANDBY);
+        Result refused = ((Result.Array) node.send("EXEC")).elements().get(0);
+        assertTrue(refused.toString().contains("or after IMPORT END"), refused::toString);
+        assertEquals(List.of("channel message"), node.published());
+        assertEquals(1, node.send("EVAL", "#!lua\nreturn 1", 0).asLong());
+    }
+}
