@@ -6,25 +6,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the commands that give a follower the changes of the running write or tick. A follower runs them on the same data, but at
+ * Passes on the commands that give a follower the changes of the running write or tick. A follower runs them on the same data, but at
  * another time, and never expires a key by itself. Records nothing while the group has no replication stream.
  */
 public final class ReplicationEffects {
-    /** A command for followers, with the database in which it runs. */
-    public record Effect(int database, Command command) {}
+    /** A value is in memory up to four times while its effect is built. */
+    private static final int VALUE_HEAP_DIVISOR = 32;
+
+    private static final long MAX_VALUE_BYTES = 256 << 20;
+
+    /** Takes each effect at once, so that the effects of a long transaction or script do not pile up. */
+    public interface Sink {
+        void add(int database, Command command);
+
+        /** See {@link ReplicationEffects#skip}. */
+        void skip(int database, Command withEmptyValue, long valueBytes);
+    }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record ChangedKey(int database, byte[] key) {}
 
     private final Database database;
-    private final List<Effect> effects = new ArrayList<>();
 
     /** The keys that the innermost running command has changed. */
     private final List<ChangedKey> changed = new ArrayList<>();
 
-    private boolean isRecording;
+    private @Nullable Sink sink;
     private boolean isDescribed;
 
     ReplicationEffects(Database database) {
@@ -32,53 +42,79 @@ public final class ReplicationEffects {
     }
 
     public boolean isRecording() {
-        return isRecording;
+        return sink != null;
     }
 
-    public void begin() {
-        effects.clear();
-        isRecording = true;
+    public void begin(Sink receiver) {
+        sink = receiver;
     }
 
-    /** Ends the recording, and returns a list that is valid until the next one. */
-    public List<Effect> end() {
-        isRecording = false;
+    public void end() {
+        sink = null;
         endCommand();
-        return effects;
     }
 
     /** Adds a command for the selected database, if a recording is in progress. */
     public void add(String name, Object... arguments) {
-        if (isRecording) {
+        if (sink != null) {
             add(Command.of(name, arguments));
         }
     }
 
     public void add(Command command) {
-        effects.add(new Effect(database.selected(), command));
+        if (sink != null) {
+            sink.add(database.selected(), command);
+        }
+    }
+
+    /** Returns the size of the largest value that may be copied or dumped for an effect. It is the same on every node. */
+    public long maxValueBytes() {
+        long heap = database.settings().heapSize();
+        return heap == 0 ? MAX_VALUE_BYTES : Math.min(MAX_VALUE_BYTES, heap / VALUE_HEAP_DIVISOR);
+    }
+
+    /**
+     * Leaves a gap in the stream, in place of an effect whose value exceeds {@link #maxValueBytes}. Followers then take a new dump.
+     * The gap is as long as the effect, so the offsets stay those of a node of an earlier release, which has built the effect.
+     *
+     * @param withEmptyValue the effect, with an empty argument in place of the value
+     * @param valueBytes the exact length of that argument
+     */
+    public void skip(Command withEmptyValue, long valueBytes) {
+        if (sink != null) {
+            sink.skip(database.selected(), withEmptyValue, valueBytes);
+        }
+    }
+
+    /**
+     * Like {@link #skip}, with a gap of any length. Only for entries of {@link CommandVersionGate#REDIS_8_VERSION} or later: an
+     * earlier entry needs {@link #skip}, or a replication ID and offset would mean other bytes at a released node.
+     */
+    public void abandon() {
+        skip(Command.of("gap", ""), 0);
     }
 
     /** Like {@link #add(String, Object...)}, for a command that stands for all changes of the running command. */
     public void describe(String name, Object... arguments) {
-        isDescribed = isRecording;
+        isDescribed = isRecording();
         add(name, arguments);
     }
 
     void onKeyChanged(byte[] key) {
-        if (isRecording) {
+        if (isRecording()) {
             changed.add(new ChangedKey(database.selected(), key));
         }
     }
 
     void onKeyRemoved(byte[] key) {
-        if (isRecording) {
+        if (isRecording()) {
             add("DEL", (Object) key);
         }
     }
 
     /** Describes the changed fields by their values, because the follower still has the fields that have expired here. */
     void onHashChanged(byte[] key, HashValue hash) {
-        if (!isRecording) {
+        if (!isRecording()) {
             return;
         }
         List<Object> stored = new ArrayList<>(List.of(key));

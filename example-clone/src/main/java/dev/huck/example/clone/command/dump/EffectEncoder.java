@@ -1,49 +1,109 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.store.ReplicationEffects.Effect;
+import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.Command;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** Encodes the effects of one write in RESP. Each write begins and ends in database 0, so a follower may start after any of them. */
-final class EffectEncoder {
+/**
+ * Encodes the effects of one write after another in RESP, into a backlog. Each write begins and ends in database 0, so a follower may
+ * start after any of them.
+ */
+final class EffectEncoder implements ReplicationEffects.Sink {
     private static final Command MULTI = Command.of("MULTI");
     private static final Command EXEC = Command.of("EXEC");
 
     /** The most bytes that precede and follow an argument. */
     private static final int FRAMING_BYTES = 32;
 
+    private static final long NOT_SKIPPED = -1;
+
     private final ByteBuffer buffer = ByteBuffer.allocate(8 << 10);
     private final Consumer<ByteBuffer> output;
+    private final LongConsumer gaps;
 
-    EffectEncoder(Consumer<ByteBuffer> output) {
+    private boolean isAtomic;
+    private long effects;
+    private int selected;
+
+    /** The first effect of a write waits, because only a second one shows that the write needs a transaction. */
+    private @Nullable Effect first;
+
+    private record Effect(int database, Command command, long skippedBytes) {}
+
+    /** @param gaps takes the number of bytes that are left out after the output so far */
+    EffectEncoder(Consumer<ByteBuffer> output, LongConsumer gaps) {
         this.output = output;
+        this.gaps = gaps;
     }
 
-    void write(List<Effect> effects, boolean isAtomic) {
-        boolean isTransaction = isAtomic && effects.size() > 1;
-        if (isTransaction) {
+    /** @param atomic whether a follower must apply the effects until {@link #end} as a whole */
+    void begin(boolean atomic) {
+        isAtomic = atomic;
+        effects = 0;
+    }
+
+    @Override
+    public void add(int database, Command command) {
+        add(new Effect(database, command, NOT_SKIPPED));
+    }
+
+    @Override
+    public void skip(int database, Command withEmptyValue, long valueBytes) {
+        // The value's length is written in place of the digit 0.
+        add(new Effect(
+                database, withEmptyValue, valueBytes + Long.toString(valueBytes).length() - 1));
+    }
+
+    private void add(Effect effect) {
+        if (++effects == 1) {
+            first = effect;
+            return;
+        } else if (effects == 2 && isAtomic) {
             write(MULTI);
         }
-        int database = 0;
-        for (int i = 0; i < effects.size(); i++) {
-            database = select(database, effects.get(i).database());
-            write(effects.get(i).command());
+        writeFirst();
+        write(effect);
+    }
+
+    /** Returns whether the write had any effect. */
+    boolean end() {
+        if (effects == 0) {
+            return false;
         }
-        select(database, 0);
-        if (isTransaction) {
+        writeFirst();
+        select(0);
+        if (effects > 1 && isAtomic) {
             write(EXEC);
         }
         flush();
+        return true;
     }
 
-    private int select(int current, int wanted) {
-        if (current != wanted) {
-            write(Command.of("SELECT", wanted));
+    private void writeFirst() {
+        if (first != null) {
+            write(first);
+            first = null;
         }
-        return wanted;
+    }
+
+    private void write(Effect effect) {
+        select(effect.database());
+        write(effect.command());
+        if (effect.skippedBytes() != NOT_SKIPPED) {
+            flush();
+            gaps.accept(effect.skippedBytes());
+        }
+    }
+
+    private void select(int database) {
+        if (selected != database) {
+            selected = database;
+            write(Command.of("SELECT", database));
+        }
     }
 
     private void write(Command command) {

@@ -4,6 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -14,21 +15,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest bytes of a group's replication stream, at the offsets that all replicas share. The state machine's thread appends, and each
- * follower's thread reads. Thread-safe.
+ * follower's thread reads. Only the offsets are replicated state: a replica may drop any bytes. Thread-safe.
  */
 final class ReplicationBacklog {
     private static final int CHUNK_BYTES = 64 << 10;
 
+    /** How far a reader may be behind the backlog's first byte. */
+    private static final long MAX_OVERFLOW_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     /** Appended bytes never change, so a capture shares the chunks. */
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
+
+    /**
+     * The chunks before {@link #base} that a reader still needs, as after a write that is larger than the backlog. The references are
+     * soft, because the readers of all shards together could exhaust the heap within one log entry.
+     */
+    private final ArrayDeque<SoftReference<byte[]>> overflow = new ArrayDeque<>();
 
     private final Set<Reader> readers = new HashSet<>();
 
     /** The offset of the first chunk's first byte. */
     private long base;
 
-    /** The offset from which every replica has the stream. This one keeps earlier bytes while a reader needs them. */
+    /** The offset from which snapshots have the stream. */
     private long first;
+
+    /** The end of the last whole write. Readers get no byte of a write that may still fail. */
+    private long published;
 
     private long end;
     private boolean hasWaitingReader;
@@ -61,13 +74,32 @@ final class ReplicationBacklog {
             }
         }
 
+        /** @throws IOException if the backlog has dropped the next bytes */
+        void requireNextBytes() throws IOException {
+            synchronized (ReplicationBacklog.this) {
+                if (position < oldest()) {
+                    throw new IOException("it is further behind than the backlog reaches");
+                }
+            }
+        }
+
         /**
          * Returns the next bytes, which are empty if none arrive in time.
          *
+         * @param timeoutMillis 0 not to wait
          * @throws IOException if the backlog has dropped them
          */
         ByteBuffer next(long timeoutMillis) throws IOException {
             return read(this, timeoutMillis);
+        }
+
+        /** Returns another reader at the same position. */
+        Reader duplicate() {
+            synchronized (ReplicationBacklog.this) {
+                Reader other = new Reader(position);
+                readers.add(other);
+                return other;
+            }
         }
 
         @Override
@@ -81,6 +113,7 @@ final class ReplicationBacklog {
     ReplicationBacklog(long offset) {
         base = offset;
         first = offset;
+        published = offset;
         end = offset;
     }
 
@@ -90,8 +123,9 @@ final class ReplicationBacklog {
         for (long left = in.readLong() - backlog.first; left > 0; left -= CHUNK_BYTES) {
             int length = (int) Math.min(CHUNK_BYTES, left);
             in.readFully(buffer, 0, length);
-            backlog.append(ByteBuffer.wrap(buffer, 0, length), Long.MAX_VALUE, Long.MAX_VALUE);
+            backlog.append(ByteBuffer.wrap(buffer, 0, length), Long.MAX_VALUE);
         }
+        backlog.publish();
         return backlog;
     }
 
@@ -99,8 +133,9 @@ final class ReplicationBacklog {
         return first;
     }
 
+    /** Returns the offset after the last whole write. */
     synchronized long end() {
-        return end;
+        return published;
     }
 
     synchronized int readerCount() {
@@ -111,21 +146,35 @@ final class ReplicationBacklog {
         return new Captured(base, first, end, List.copyOf(chunks));
     }
 
-    /**
-     * @param size how many bytes all replicas keep
-     * @param maxLag how many bytes this replica keeps for a slow reader
-     */
-    synchronized void append(ByteBuffer bytes, long size, long maxLag) {
-        first = Math.max(first, end + bytes.remaining() - size);
+    /** @param size how many bytes the backlog keeps without a reader */
+    synchronized void append(ByteBuffer bytes, long size) {
         while (bytes.hasRemaining()) {
             int within = (int) ((end - base) % CHUNK_BYTES);
             if (within == 0) {
-                dropOldChunks(maxLag);
+                dropChunksBeforeFirst();
                 chunks.add(new byte[CHUNK_BYTES]);
             }
             int length = Math.min(bytes.remaining(), CHUNK_BYTES - within);
             bytes.get(chunks.getLast(), within, length);
             end += length;
+            first = Math.max(first, end - size);
+        }
+    }
+
+    /** Leaves bytes out. No reader can pass the gap, so all earlier bytes are dropped too. */
+    synchronized void skip(long bytes) {
+        chunks.clear();
+        overflow.clear();
+        end += bytes;
+        base = end;
+        first = end;
+    }
+
+    /** Lets the readers see the appended bytes, at the end of a write. */
+    synchronized void publish() {
+        published = end;
+        if (!overflow.isEmpty() && !readers.isEmpty()) {
+            dropUnreadOverflow();
         }
         if (hasWaitingReader) {
             hasWaitingReader = false;
@@ -133,19 +182,50 @@ final class ReplicationBacklog {
         }
     }
 
-    private void dropOldChunks(long maxLag) {
-        long needed = Math.min(first, end);
-        for (Reader reader : readers) {
-            needed = end - reader.position > maxLag ? needed : Math.min(needed, reader.position);
+    private long oldest() {
+        return base - (long) overflow.size() * CHUNK_BYTES;
+    }
+
+    private void dropChunksBeforeFirst() {
+        for (; base + CHUNK_BYTES <= first; base += CHUNK_BYTES) {
+            overflow.add(new SoftReference<>(chunks.remove()));
         }
-        for (; base + CHUNK_BYTES <= needed; base += CHUNK_BYTES) {
-            chunks.remove();
+        dropUnreadOverflow();
+    }
+
+    private void dropUnreadOverflow() {
+        long needed = base;
+        for (Reader reader : readers) {
+            if (reader.position >= Math.max(oldest(), base - MAX_OVERFLOW_BYTES)) {
+                needed = Math.min(needed, reader.position);
+            }
+        }
+        while (oldest() + CHUNK_BYTES <= needed) {
+            overflow.remove();
+        }
+    }
+
+    /** Returns the bytes that {@link #reclaim} can free. */
+    synchronized long reclaimableBytes() {
+        return (long) Math.max(0, overflow.size() + chunks.size() - 1) * CHUNK_BYTES;
+    }
+
+    /**
+     * Drops all but the last chunk.
+     *
+     * @param sparesReaders whether to keep the bytes that a reader has yet to read
+     */
+    synchronized void reclaim(boolean sparesReaders) {
+        first = Math.max(first, base + Math.max(0, chunks.size() - 1L) * CHUNK_BYTES);
+        dropChunksBeforeFirst();
+        if (!sparesReaders) {
+            overflow.clear();
         }
     }
 
     /** Returns null if the backlog lacks the offset. */
     synchronized @Nullable Reader openReader(long offset) {
-        if (offset < base || offset > end) {
+        if (offset < oldest() || offset > published) {
             return null;
         }
         Reader reader = new Reader(offset);
@@ -155,7 +235,7 @@ final class ReplicationBacklog {
 
     @SuppressWarnings("WaitNotInLoop") // the caller asks again
     private synchronized ByteBuffer read(Reader reader, long timeoutMillis) throws IOException {
-        if (reader.position == end) {
+        if (reader.position == published && timeoutMillis > 0) {
             hasWaitingReader = true;
             try {
                 wait(timeoutMillis);
@@ -163,18 +243,31 @@ final class ReplicationBacklog {
                 throw new InterruptedIOException();
             }
         }
-        if (reader.position < base) {
-            throw new IOException("it is further behind than the backlog reaches");
-        } else if (reader.position == end) {
+        reader.requireNextBytes();
+        if (reader.position == published) {
             return ByteBuffer.allocate(0);
         }
-        Iterator<byte[]> newestFirst = chunks.descendingIterator();
-        for (long later = chunks.size() - 1 - (reader.position - base) / CHUNK_BYTES; later > 0; later--) {
-            newestFirst.next();
+        long number = Math.floorDiv(reader.position - base, CHUNK_BYTES);
+        byte[] chunk = number >= 0
+                ? nth(chunks, number)
+                : nth(overflow, overflow.size() + number).get();
+        if (chunk == null) {
+            overflow.clear();
+            throw new IOException("this node needed the memory of the bytes that it lacks");
         }
-        int within = (int) ((reader.position - base) % CHUNK_BYTES);
-        int length = (int) Math.min(CHUNK_BYTES - within, end - reader.position);
+        int within = Math.floorMod(reader.position - base, CHUNK_BYTES);
+        int length = (int) Math.min(CHUNK_BYTES - within, published - reader.position);
         reader.position += length;
-        return ByteBuffer.wrap(newestFirst.next(), within, length);
+        return ByteBuffer.wrap(chunk, within, length);
+    }
+
+    /** Searches from the nearer end, where a reader usually is. */
+    private static <T> T nth(ArrayDeque<T> deque, long index) {
+        boolean isEarly = index < deque.size() / 2;
+        Iterator<T> elements = isEarly ? deque.iterator() : deque.descendingIterator();
+        for (long skipped = isEarly ? index : deque.size() - 1 - index; skipped > 0; skipped--) {
+            elements.next();
+        }
+        return elements.next();
     }
 }

@@ -2,8 +2,6 @@ package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
-import dev.huck.example.clone.store.ReplicatedSettings;
-import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
@@ -14,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +30,7 @@ public final class ReplicationStream {
     private static final long MIN_PING_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final int MAX_EARLIER_IDS = 100;
 
-    /** The backlogs of a node, and what it keeps for slow followers, may take its heap divided by this number. */
+    /** The backlogs of a node may take its heap divided by this number. */
     private static final int HEAP_DIVISOR = 8;
 
     /** A replication ID, and the offset at which the next one began. */
@@ -45,9 +42,9 @@ public final class ReplicationStream {
     }
 
     private final Database database;
-    private final EffectEncoder encoder = new EffectEncoder(this::append);
+    private final EffectEncoder encoder = new EffectEncoder(this::append, this::skip);
     private long backlogBytes = DEFAULT_BACKLOG_BYTES;
-    private @Nullable ReplicationBacklog backlog;
+    private volatile @Nullable ReplicationBacklog backlog;
 
     /** Empty without a stream. Any thread may read the ID, which changes before the first byte that belongs to it. */
     private volatile String id = "";
@@ -89,30 +86,41 @@ public final class ReplicationStream {
 
     /** The changes before an exception stay, as those of a script do. After any other failure, the node replaces its state machine. */
     private void record(WriteContext context, boolean isAtomic, Change change) throws IOException {
-        ReplicationEffects effects = database.effects();
-        effects.begin();
+        encoder.begin(isAtomic);
+        database.effects().begin(encoder);
         try {
             change.apply();
         } catch (RuntimeException e) {
-            write(context, effects.end(), isAtomic);
+            publish(context);
             throw e;
         }
-        write(context, effects.end(), isAtomic);
+        publish(context);
     }
 
-    private void write(WriteContext context, List<ReplicationEffects.Effect> effects, boolean isAtomic) {
-        if (!effects.isEmpty() && backlog != null) {
-            renewIdInNewTerm(context, backlog);
-            encoder.write(effects, isAtomic);
-            effects.clear();
+    private void publish(WriteContext context) {
+        database.effects().end();
+        ReplicationBacklog current = backlog;
+        if (encoder.end() && current != null) {
+            renewIdInNewTerm(context, current);
+            current.publish();
         }
     }
 
+    /** The running write may have ended the stream. */
     private void append(ByteBuffer bytes) {
-        ReplicatedSettings settings = database.settings();
-        int shares = Math.max(1, settings.shard().count());
-        long limit = settings.heapSize() == 0 ? backlogBytes : settings.heapSize() / HEAP_DIVISOR;
-        Objects.requireNonNull(backlog).append(bytes, Math.min(backlogBytes, limit) / shares, limit / shares);
+        ReplicationBacklog current = backlog;
+        if (current != null) {
+            current.append(
+                    bytes,
+                    backlogBytes() / Math.max(1, database.settings().shard().count()));
+        }
+    }
+
+    private void skip(long bytes) {
+        ReplicationBacklog current = backlog;
+        if (current != null) {
+            current.skip(bytes);
+        }
     }
 
     private void renewIdInNewTerm(WriteContext context, ReplicationBacklog current) {
@@ -139,11 +147,20 @@ public final class ReplicationStream {
             return;
         }
         lastPingNanos = context.nanos();
-        renewIdInNewTerm(context, backlog);
-        encoder.write(
-                List.of(new ReplicationEffects.Effect(
-                        0, Command.of("PING", sourceMillis == 0 ? ExpiryIndex.now(context) : sourceMillis))),
-                false);
+        write(context, Command.of("PING", sourceMillis == 0 ? ExpiryIndex.now(context) : sourceMillis));
+    }
+
+    /** Asks each follower that is a server to say at once how far it has got. */
+    void requestAcknowledgements(WriteContext context) {
+        if (backlog != null) {
+            write(context, Command.of("REPLCONF", "GETACK", "*"));
+        }
+    }
+
+    private void write(WriteContext context, Command command) {
+        encoder.begin(false);
+        encoder.add(0, command);
+        publish(context);
     }
 
     void stop() {
@@ -161,6 +178,7 @@ public final class ReplicationStream {
         return earlierIds;
     }
 
+    /** Thread-safe. */
     @Nullable
     ReplicationBacklog backlog() {
         return backlog;
@@ -172,8 +190,15 @@ public final class ReplicationStream {
                 || earlierIds.stream().anyMatch(each -> each.id().equals(followed) && offset <= each.end());
     }
 
-    long backlogBytes() {
+    /** Returns the size that {@code REPLICATION BACKLOG} has asked for. */
+    long requestedBacklogBytes() {
         return backlogBytes;
+    }
+
+    /** Returns the real size of the backlogs of all shards together. */
+    long backlogBytes() {
+        long heap = database.settings().heapSize();
+        return heap == 0 ? backlogBytes : Math.min(backlogBytes, heap / HEAP_DIVISOR);
     }
 
     void setBacklogBytes(long bytes) {
