@@ -1,12 +1,14 @@
 package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.example.clone.store.ReplicationEffects.ChangedKey;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -48,7 +50,7 @@ public final class CommandEffects {
             Map<String, byte[]> libraries = mayChangeLibraries ? scripts.librarySources() : null;
             try {
                 handler.run(context, command, reply);
-                add(command, effects.undescribedKeys());
+                add(context, command, effects.undescribedKeys());
             } catch (RuntimeException e) {
                 addValues(effects.undescribedKeys());
                 throw e;
@@ -61,10 +63,16 @@ public final class CommandEffects {
         };
     }
 
-    private void add(Command command, List<ChangedKey> keys) {
+    private void add(WriteContext context, Command command, List<ChangedKey> keys) {
         switch (command.name()) {
             // These change consumer groups or whole databases, and so report no key.
-            case "xack", "xackdel", "xdelex", "xgroup", "flushall", "flushdb", "swapdb" -> effects.add(command);
+            case "flushall", "flushdb", "swapdb" -> effects.add(command);
+            case "xack", "xackdel", "xdelex", "xgroup" -> {
+                // Under later command versions they describe themselves.
+                if (CommandVersionGate.isBeforeRedis8(context)) {
+                    effects.add(command);
+                }
+            }
             default -> {
                 if (!keys.isEmpty()) {
                     addChangeOfKeys(command, keys, keys.get(0).key());

@@ -1,13 +1,11 @@
 package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
-import dev.huck.example.clone.store.ReplicationEffects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,12 +77,7 @@ public final class ConsumerGroup {
     private StreamId lastDelivered = StreamId.MIN;
     private long entriesRead;
 
-    /** Passes on the name and the arguments of a command for followers, without the key and the group. */
-    interface ChangeListener {
-        void onChange(String command, Object... arguments);
-    }
-
-    private @Nullable ChangeListener listener;
+    private StreamEffects effects = StreamEffects.NONE;
 
     ConsumerGroup(byte[] name, BTreePrefixView positions, BTreePrefixView ofGroups) {
         this.name = name;
@@ -110,18 +103,9 @@ public final class ConsumerGroup {
         return this;
     }
 
-    /** Describes the following changes to followers, for a command whose outcome depends on the time. */
-    void describeChanges(ReplicationEffects effects, byte[] key) {
-        if (effects.isRecording()) {
-            listener = (command, arguments) -> {
-                String[] words = command.split(" ", -1);
-                effects.describe(
-                        words[0],
-                        Stream.of(Stream.of(words).skip(1), Stream.of(key, name), Stream.of(arguments))
-                                .flatMap(some -> some)
-                                .toArray());
-            };
-        }
+    /** Describes the following changes to followers. */
+    void describeChanges(StreamEffects description) {
+        effects = description;
     }
 
     public byte[] name() {
@@ -141,9 +125,7 @@ public final class ConsumerGroup {
     void moveTo(StreamId id, long entries) {
         lastDelivered = id;
         entriesRead = entries;
-        if (listener != null) {
-            listener.onChange("XGROUP SETID", id.toString(), "ENTRIESREAD", entries);
-        }
+        effects.describeXgroup("SETID", name, id.toString(), "ENTRIESREAD", entries);
         positions.put(
                 name,
                 ByteBuffer.allocate(StreamId.BYTES + Long.BYTES)
@@ -155,6 +137,7 @@ public final class ConsumerGroup {
     void destroy() {
         positions.remove(name);
         groupRegion.clear();
+        effects.describeXgroup("DESTROY", name);
     }
 
     boolean hasConsumer(byte[] consumer) {
@@ -169,8 +152,8 @@ public final class ConsumerGroup {
 
     /** Adds a consumer, or updates its times. */
     public void putConsumer(GroupConsumer consumer) {
-        if (listener != null && !hasConsumer(consumer.name)) {
-            listener.onChange("XGROUP CREATECONSUMER", (Object) consumer.name);
+        if (effects.isRecording() && !hasConsumer(consumer.name)) {
+            effects.describeXgroup("CREATECONSUMER", name, (Object) consumer.name);
         }
         consumers.put(consumer.name, consumer.encode());
     }
@@ -179,9 +162,10 @@ public final class ConsumerGroup {
     void removeConsumer(byte[] consumer) {
         BTreePrefixView ids = named(byConsumer, consumer);
         while (ids.size() > 0) {
-            acknowledge(StreamId.decode(ids.nth(0)));
+            removePending(StreamId.decode(ids.nth(0)));
         }
         consumers.remove(consumer);
+        effects.describeXgroup("DELCONSUMER", name, (Object) consumer);
     }
 
     long countConsumers() {
@@ -249,19 +233,7 @@ public final class ConsumerGroup {
 
     /** Adds a pending entry, or replaces the pending entry with the same ID. The entry's consumer must exist. */
     public void putPending(PendingEntry entry) {
-        if (listener != null) {
-            listener.onChange(
-                    "XCLAIM",
-                    entry.consumer(),
-                    0,
-                    entry.id().toString(),
-                    "TIME",
-                    entry.delivered(),
-                    "RETRYCOUNT",
-                    entry.deliveries(),
-                    "FORCE",
-                    "JUSTID");
-        }
+        effects.onDelivered(name, entry);
         removePending(entry.id());
         byte[] id = entry.id().encode();
         pending.put(id, entry.encode());
@@ -270,10 +242,11 @@ public final class ConsumerGroup {
 
     /** Removes a pending entry, and returns whether the entry was pending. */
     boolean acknowledge(StreamId id) {
-        if (listener != null) {
-            listener.onChange("XACK", id.toString());
+        boolean wasPending = removePending(id);
+        if (wasPending) {
+            effects.onAcknowledged(name, id);
         }
-        return removePending(id);
+        return wasPending;
     }
 
     private boolean removePending(StreamId id) {

@@ -73,6 +73,7 @@ public final class StreamClaimCommands {
                 claim.stream.range(id, id, 1).forEach(entry -> claim.take(entry, 1, options));
             }
         }
+        claim.effects.close();
         claim.write(reply, options);
     }
 
@@ -88,6 +89,7 @@ public final class StreamClaimCommands {
             claim.consider(next.get(0), options);
             next = id.equals(StreamId.MAX) ? List.of() : claim.group.pending(null, id.next(), 1);
         }
+        claim.effects.close();
         reply.array(3);
         reply.text((next.isEmpty() ? StreamId.MIN : next.get(0).id()).toString());
         claim.write(reply, options);
@@ -101,6 +103,7 @@ public final class StreamClaimCommands {
         private final Command command;
         private final StreamValue stream;
         private final ConsumerGroup group;
+        private final StreamEffects effects;
         private final CommandHeapGuard.AllocationCounter allocations;
         private final List<StreamEntry> taken = new ArrayList<>();
         /** The IDs of pending entries that have been deleted from the stream. */
@@ -116,7 +119,8 @@ public final class StreamClaimCommands {
             }
             stream = found;
             group = named;
-            group.describeChanges(streams.effects(), command.bytes(0));
+            effects = StreamEffects.of(context, streams.effects(), command.bytes(0));
+            group.describeChanges(effects);
             allocations = found.newCounter();
         }
 

@@ -19,7 +19,6 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,12 +149,18 @@ public final class StreamCommands {
         StreamEntry entry = addition.entry(stream.lastId(), ExpiryIndex.now(context));
         long perBlock = database.settings().streamBlock();
         stream.append(entry, perBlock);
-        addition.trim().apply(stream, perBlock);
-        store(context, key, old, stream);
-        readyKeys.markReady(context, key, KIND);
-        if (effects().isRecording() && addition.trim().isRepeatable()) {
-            effects().describe("XADD", addition.exactArguments(entry.id(), stream.length()));
+        StreamTrimOptions trim = addition.trim();
+        try (StreamEffects effects = StreamEffects.sinceRedis8(context, effects(), key)) {
+            List<Object> trimming = trim.apply(stream, perBlock, effects);
+            store(context, key, old, stream);
+            if (effects.isRecording()) {
+                effects.describe("XADD", addition.exactArguments(entry.id(), trimming.stream()));
+            } else if (effects().isRecording() && trim.isRepeatable()) {
+                StreamEffects.of(context, effects(), key)
+                        .describe("XADD", addition.exactArguments(entry.id(), trim.wordsOfVersion5(stream.length())));
+            }
         }
+        readyKeys.markReady(context, key, KIND);
         reply.text(entry.id().toString());
     }
 
@@ -164,13 +169,16 @@ public final class StreamCommands {
         long perBlock = database.settings().streamBlock();
         shorten(context, command, reply, stream -> {
             long before = stream.length();
-            trim.apply(stream, perBlock);
-            if (effects().isRecording() && trim.isRepeatable() && stream.length() < before) {
-                effects()
-                        .describe(
-                                "XTRIM",
-                                Stream.concat(Stream.of(command.bytes(0)), trim.exactWords(stream.length()))
-                                        .toArray());
+            try (StreamEffects effects = StreamEffects.sinceRedis8(context, effects(), command.bytes(0))) {
+                List<Object> trimming = trim.apply(stream, perBlock, effects);
+                if (!CommandVersionGate.isBeforeRedis8(context)) {
+                    if (!trimming.isEmpty()) {
+                        effects.describe("XTRIM", trimming.stream());
+                    }
+                } else if (trim.isRepeatable() && stream.length() < before) {
+                    StreamEffects.of(context, effects(), command.bytes(0))
+                            .describe("XTRIM", trim.wordsOfVersion5(stream.length()));
+                }
             }
         });
     }

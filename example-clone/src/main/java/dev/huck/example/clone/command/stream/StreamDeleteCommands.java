@@ -95,13 +95,22 @@ public final class StreamDeleteCommands {
         List<ConsumerGroup> groups = options.policy == ReferencePolicy.KEEPREF ? List.of() : stream.groups();
         long before = stream.length();
         reply.array(ids.size());
-        for (StreamId id : ids) {
-            if (group != null && !group.acknowledge(id)) {
-                reply.integer(NOT_FOUND);
-            } else if (!options.policy.release(groups, id)) {
-                reply.integer(STILL_REFERENCED);
-            } else {
-                reply.integer(stream.delete(id) || acknowledges ? DELETED : NOT_FOUND);
+        try (StreamEffects effects = StreamEffects.sinceRedis8(context, database.effects(), command.bytes(0))) {
+            groups.forEach(each -> each.describeChanges(effects));
+            if (group != null) {
+                group.describeChanges(effects);
+            }
+            for (StreamId id : ids) {
+                if (group != null && !group.acknowledge(id)) {
+                    reply.integer(NOT_FOUND);
+                } else if (!options.policy.release(groups, id)) {
+                    reply.integer(STILL_REFERENCED);
+                } else if (stream.delete(id)) {
+                    effects.onDeleted(id);
+                    reply.integer(DELETED);
+                } else {
+                    reply.integer(acknowledges ? DELETED : NOT_FOUND);
+                }
             }
         }
         if (stream.length() < before) {

@@ -42,8 +42,11 @@ public final class StreamPendingEntryCommands {
         ConsumerGroup group = stream == null ? null : stream.group(command.bytes(1));
         long acknowledged = 0;
         if (group != null) {
-            for (StreamId id : StreamCommands.ids(command, 2)) {
-                acknowledged += group.acknowledge(id) ? 1 : 0;
+            try (StreamEffects effects = StreamEffects.sinceRedis8(context, streams.effects(), command.bytes(0))) {
+                group.describeChanges(effects);
+                for (StreamId id : StreamCommands.ids(command, 2)) {
+                    acknowledged += group.acknowledge(id) ? 1 : 0;
+                }
             }
         }
         reply.integer(acknowledged);

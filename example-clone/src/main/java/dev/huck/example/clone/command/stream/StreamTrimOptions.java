@@ -80,13 +80,13 @@ final class StreamTrimOptions {
         return trim;
     }
 
-    /** Whether {@link #exactWords} can describe the trimming: {@code ACKED} leaves gaps, and with {@code ~} ends at a block. */
+    /** Whether {@link #wordsOfVersion5} can describe the trimming: {@code ACKED} leaves gaps, and with {@code ~} ends at a block. */
     boolean isRepeatable() {
         return policy != ReferencePolicy.ACKED || !isApproximate;
     }
 
     /** Returns options that remove the same entries whatever the blocks are, given the length that the trimming has left. */
-    Stream<Object> exactWords(long length) {
+    Stream<Object> wordsOfVersion5(long length) {
         if (!trims()) {
             return Stream.of();
         }
@@ -120,19 +120,29 @@ final class StreamTrimOptions {
      * Trims a stream.
      *
      * @param perBlock the maximum number of entries in a block; 0 for no limit
+     * @param effects receives all changes except the removal of the oldest entries
+     * @return the options with which a follower removes those oldest entries; empty if the first entry has stayed
      */
-    void apply(StreamValue stream, long perBlock) {
+    List<Object> apply(StreamValue stream, long perBlock, StreamEffects effects) {
         long count = minId != null ? stream.rank(minId) : trims() ? Math.max(0, stream.length() - maxLength) : 0;
         if (count == 0) {
-            return;
+            return List.of();
         }
+        long before = stream.length();
+        long inside = 0;
         if (policy != null && policy != ReferencePolicy.KEEPREF) {
-            trimEntryByEntry(stream, policy, maxRemoved(perBlock));
+            inside = trimEntryByEntry(stream, policy, maxRemoved(perBlock), effects);
         } else if (isApproximate) {
             stream.trim(stream.blocks().countInWholeBlocks(Math.min(count, maxRemoved(perBlock)), minId));
         } else {
             stream.trim(count);
         }
+        if (before - stream.length() == inside) {
+            return List.of();
+        }
+        return inside == 0
+                ? List.of("MAXLEN", stream.length())
+                : List.of("MINID", stream.firstId().toString());
     }
 
     private long maxRemoved(long perBlock) {
@@ -148,12 +158,17 @@ final class StreamTrimOptions {
     /**
      * Trims the entries that a policy releases. As in Redis, {@code ~} only enables the limit, and trimming ends with
      * the first block that is not wholly beyond the threshold.
+     *
+     * @return the number of entries that were removed behind an entry that stays
      */
-    private void trimEntryByEntry(StreamValue stream, ReferencePolicy references, long maxRemoved) {
+    private long trimEntryByEntry(
+            StreamValue stream, ReferencePolicy references, long maxRemoved, StreamEffects effects) {
         List<ConsumerGroup> groups = stream.groups();
+        groups.forEach(group -> group.describeChanges(effects));
         StreamTrimBlocks blocks = stream.blocks();
         long before = stream.length();
         long kept = 0;
+        long inside = 0;
         boolean continues = true;
         while (continues && kept < stream.length()) {
             StreamId first = stream.idAt(kept);
@@ -162,20 +177,22 @@ final class StreamTrimOptions {
             boolean isUnread = references == ReferencePolicy.ACKED
                     && groups.stream().anyMatch(group -> first.isAfter(group.lastDelivered()));
             if (isUnread || before - stream.length() + size > maxRemoved) {
-                return;
+                return inside;
             }
             continues = minId != null ? minId.isAfter(blocks.lastId(block)) : stream.length() - size >= maxLength;
             for (long i = 0; i < size; i++) {
                 StreamId id = stream.idAt(kept);
                 if (minId != null ? !minId.isAfter(id) : stream.length() <= maxLength) {
-                    return;
+                    return inside;
                 }
-                if (references.release(groups, id)) {
-                    stream.trim(id);
-                } else {
+                if (!references.release(groups, id)) {
                     kept++;
+                } else if (stream.trim(id) && kept > 0) {
+                    inside++;
+                    effects.onTrimmedInside(stream, id);
                 }
             }
         }
+        return inside;
     }
 }

@@ -62,15 +62,13 @@ final class XaddArguments {
         return createsStream;
     }
 
-    /** Returns the arguments with which a follower adds the same entry, and keeps a stream of the same length. */
-    Object[] exactArguments(StreamId id, long length) {
+    /** Returns the arguments after the key with which a follower adds the same entry. */
+    Stream<Object> exactArguments(StreamId id, Stream<Object> trimming) {
         return Stream.of(
-                        Stream.of(xadd.bytes(0)),
-                        trim.exactWords(length),
+                        trimming,
                         Stream.of(id.toString()),
                         IntStream.range(firstField, xadd.count()).mapToObj(xadd::bytes))
-                .flatMap(some -> some)
-                .toArray();
+                .flatMap(some -> some);
     }
 
     StreamTrimOptions trim() {

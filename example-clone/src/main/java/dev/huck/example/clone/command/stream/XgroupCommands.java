@@ -17,6 +17,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The {@code XGROUP} subcommands. As in Redis, a change of a group does not count as a change of its key for
@@ -122,13 +123,29 @@ public final class XgroupCommands {
         if (stream.group(command.bytes(2)) != null) {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
         }
-        stream.createGroup(command.bytes(2), id, entriesRead(context, stream, options));
+        long read = entriesRead(context, stream, options);
+        stream.createGroup(command.bytes(2), id, read);
         if (isNew) {
             streams.store(context, key, null, stream);
         } else {
             notifyEvent(context, "create", key);
         }
+        effects(context, command)
+                .describeXgroup(
+                        "CREATE",
+                        command.bytes(2),
+                        Stream.of(
+                                        Stream.of(id.toString()),
+                                        isNew ? Stream.of("MKSTREAM") : Stream.empty(),
+                                        read == ConsumerGroup.UNKNOWN ? Stream.empty() : Stream.of("ENTRIESREAD", read))
+                                .flatMap(some -> some)
+                                .toArray());
         reply.ok();
+    }
+
+    /** A subcommand changes no pending entries one by one, so its description needs no closing. */
+    private StreamEffects effects(WriteContext context, Command xgroup) {
+        return StreamEffects.sinceRedis8(context, database.effects(), xgroup.bytes(1));
     }
 
     /** A group can't have read more entries than were ever added. */
@@ -143,7 +160,11 @@ public final class XgroupCommands {
             throw wrongSubcommand(command);
         }
         StreamId id = command.is(3, "$") ? stream.lastId() : StreamId.parseBound(command.bytes(3));
-        group.moveTo(id, entriesRead(context, stream, XgroupOptions.of(command)));
+        long read = entriesRead(context, stream, XgroupOptions.of(command));
+        if (!id.equals(group.lastDelivered()) || read != group.entriesRead()) {
+            group.describeChanges(effects(context, command));
+            group.moveTo(id, read);
+        }
         notifyEvent(context, "setid", command.bytes(1));
         reply.ok();
     }
@@ -151,6 +172,7 @@ public final class XgroupCommands {
     private void destroy(WriteContext context, Command command, Reply reply) {
         ConsumerGroup group = stream(context, command).group(command.bytes(2));
         if (group != null) {
+            group.describeChanges(effects(context, command));
             group.destroy();
             notifyEvent(context, "destroy", command.bytes(1));
             // Wake the group's blocked consumers, which then get an error.
@@ -163,6 +185,7 @@ public final class XgroupCommands {
         ConsumerGroup group = group(stream(context, command), command);
         boolean isNew = !group.hasConsumer(command.bytes(3));
         if (isNew) {
+            group.describeChanges(effects(context, command));
             touchConsumer(context, command.bytes(1), group, command.bytes(3), false);
         }
         reply.integer(isNew ? 1 : 0);
@@ -189,6 +212,7 @@ public final class XgroupCommands {
         byte[] consumer = command.bytes(3);
         long pending = group.countPending(consumer);
         if (group.hasConsumer(consumer)) {
+            group.describeChanges(effects(context, command));
             group.removeConsumer(consumer);
             notifyEvent(context, "delconsumer", command.bytes(1));
         }

@@ -84,13 +84,15 @@ public final class XreadgroupCommand {
             StreamValue stream = all.get(i);
             // The group is reloaded because the command may name the same key twice.
             ConsumerGroup group = Objects.requireNonNull(stream.group(options.group()));
-            group.describeChanges(database.effects(), options.key(i));
-            StreamId after = options.id(i);
-            List<StreamEntry> entries = after == null
-                    ? deliverNew(context, options, i, stream, group, allocations)
-                    : deliverPending(context, options, i, stream, group, after, allocations);
-            if (after != null || !entries.isEmpty()) {
-                found.add(new StreamReadResult(i, entries));
+            try (StreamEffects effects = StreamEffects.of(context, database.effects(), options.key(i))) {
+                group.describeChanges(effects);
+                StreamId after = options.id(i);
+                List<StreamEntry> entries = after == null
+                        ? deliverNew(context, options, i, stream, group, allocations)
+                        : deliverPending(context, options, i, stream, group, after, allocations);
+                if (after != null || !entries.isEmpty()) {
+                    found.add(new StreamReadResult(i, entries));
+                }
             }
         }
         return found;
