@@ -4,6 +4,7 @@ import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.store.HashValue;
@@ -176,8 +177,9 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     @Override
     public void stream(RdbStream stream) throws IOException {
         send("restore", key, 0, DumpPayload.of(out -> {
-            out.writeByte(RdbStreamWriter.type(stream));
-            RdbStreamWriter.write(stream, out);
+            int type = RdbStreamWriter.type(stream, RdbFormat.DEFAULT);
+            out.writeByte(type);
+            RdbStreamWriter.write(stream, type, out);
         }));
     }
 

@@ -25,11 +25,11 @@ public final class DumpPayload {
      * @throws UncheckedIOException if the payload would exceed the maximum string length
      */
     public static byte[] of(Consumer<RdbOutput> content) {
-        return of(false, content);
+        return of(RdbFormat.DEFAULT, content);
     }
 
-    /** Like {@link #of(Consumer)}, but in the RDB version of Redis 7.4 if the content is a hash with field TTLs. */
-    public static byte[] of(boolean hasExpiringFields, Consumer<RdbOutput> content) {
+    /** Like {@link #of(Consumer)}, for content that may need a later RDB version. */
+    public static byte[] of(RdbFormat format, Consumer<RdbOutput> content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] more, int offset, int length) {
@@ -41,7 +41,7 @@ public final class DumpPayload {
         };
         RdbOutput out = new RdbOutput(bytes);
         content.accept(out);
-        out.littleEndian(RdbOutput.version(hasExpiringFields), Short.BYTES);
+        out.littleEndian(format.version(), Short.BYTES);
         out.finish();
         return bytes.toByteArray();
     }

@@ -192,10 +192,9 @@ public final class RdbFile {
         private int database = -1;
 
         /** Creates a writer and writes the file header. */
-        public RdbFileWriter(OutputStream bytes, boolean hasExpiringFields) {
+        public RdbFileWriter(OutputStream bytes, RdbFormat format) {
             out = new RdbOutput(bytes);
-            String header = "REDIS00" + RdbOutput.version(hasExpiringFields);
-            out.bytes(header.getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
+            out.bytes(format.header().getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
         }
 
         /** Writes a function library. */

@@ -9,21 +9,11 @@ import java.io.UncheckedIOException;
  * {@link UncheckedIOException}.
  */
 public final class RdbOutput {
-    /** The RDB version of Redis 7.0, which the clone writes unless a hash field has a TTL. */
-    static final int VERSION = 10;
-
-    /** The RDB version of Redis 7.4, which the clone writes if a hash field has a TTL. */
-    private static final int FIELD_EXPIRY_VERSION = 12;
-
     private final OutputStream out;
     private final Crc64 checksum = new Crc64();
 
     RdbOutput(OutputStream out) {
         this.out = out;
-    }
-
-    static int version(boolean hasExpiringFields) {
-        return hasExpiringFields ? FIELD_EXPIRY_VERSION : VERSION;
     }
 
     /** Writes the lowest byte of a number. */

@@ -18,12 +18,12 @@ public final class RdbStreamWriter {
     private RdbStreamWriter() {}
 
     /** Returns the oldest type code that holds all data of a stream. */
-    public static int type(RdbStream stream) {
-        return stream.hasActiveTimes() ? RdbType.STREAM_OF_7_2 : RdbType.STREAM;
+    public static int type(RdbStream stream, RdbFormat format) {
+        return format.keepsActiveTimes() && stream.hasActiveTimes() ? RdbType.STREAM_OF_7_2 : RdbType.STREAM;
     }
 
     /** Writes the part of a stream value that follows the type byte. */
-    public static void write(RdbStream stream, RdbOutput out) {
+    public static void write(RdbStream stream, int type, RdbOutput out) {
         List<List<RdbStreamEntry>> nodes = nodes(stream.entries());
         out.number(nodes.size());
         for (List<RdbStreamEntry> node : nodes) {
@@ -37,7 +37,7 @@ public final class RdbStreamWriter {
         id(stream.maxDeleted(), out);
         out.number(stream.added());
         out.number(stream.groups().size());
-        boolean hasActiveTimes = stream.hasActiveTimes();
+        boolean hasActiveTimes = type >= RdbType.STREAM_OF_7_2;
         stream.groups().forEach(group -> group(group, hasActiveTimes, out));
     }
 

@@ -28,7 +28,7 @@ public final class RdbType {
     static final int SET_LISTPACK = 20;
     static final int STREAM_OF_7_2 = 21;
     /** A hash with field TTLs, in two different layouts: of Valkey 9, and of a release candidate of Redis 7.4. */
-    static final int EARLY_EXPIRING_HASH = 22;
+    public static final int EARLY_EXPIRING_HASH = 22;
 
     /** Valkey's types after {@link #EARLY_EXPIRING_HASH} have nothing in common with those of Redis. */
     static final int VALKEY_PATH_HASH = 23;

@@ -3,8 +3,10 @@ package dev.huck.example.clone.command.dump;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbException;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
@@ -70,9 +72,11 @@ public final class DumpRestoreCommands {
 
     /** Serializes a value of the selected database. */
     static byte[] payloadOf(StoredValue value, Database database) {
+        ReadableBTree elements = database.elements().entries();
+        RdbFormat format = RdbValueWriter.oldestFormat(value, elements);
         return DumpPayload.of(
-                value.firstFieldDeadline() != ExpiryIndex.NONE,
-                out -> RdbValueWriter.write(value, database.elements().entries(), type -> {
+                format,
+                out -> RdbValueWriter.write(value, elements, format, type -> {
                     out.writeByte(type);
                     return out;
                 }));

@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.StoredValue;
@@ -149,8 +150,9 @@ public final class RdbSyncCommand {
     /** Sends the dump, and releases it. Its length must be sent first, so the dump is generated twice. */
     static void send(CapturedDump image, RdbDownloadStream download) throws IOException {
         try {
+            RdbFormat format = RdbValueWriter.oldestFormat(image.data);
             long[] length = {0};
-            write(image, new OutputStream() {
+            write(image, format, new OutputStream() {
                 @Override
                 public void write(int one) {
                     length[0]++;
@@ -164,22 +166,23 @@ public final class RdbSyncCommand {
             });
             OutputStream out = new BufferedOutputStream(download, RdbDownloadStream.CHUNK_BYTES);
             out.write(("$" + length[0] + "\r\n").getBytes(StandardCharsets.US_ASCII));
-            write(image, out);
+            write(image, format, out);
             out.flush();
         } finally {
             image.data.release();
         }
     }
 
-    static void write(CapturedDump image, OutputStream bytes) {
-        RdbFile.RdbFileWriter file = new RdbFile.RdbFileWriter(bytes, image.data.hasFieldDeadlines());
+    static void write(CapturedDump image, RdbFormat format, OutputStream bytes) {
+        RdbFile.RdbFileWriter file = new RdbFile.RdbFileWriter(bytes, format);
         image.libraries.forEach(file::library);
         image.data.databases().forEach((number, contents) -> contents.keys()
                 .visit(new byte[0], (key, marked, stored, offset, length) -> {
                     byte[] own = Arrays.copyOfRange(stored, offset, offset + length);
                     StoredValue value = marked ? StoredValue.decode(own) : StoredValue.plain(own);
                     long deadline = value.deadline() == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : value.deadline();
-                    RdbValueWriter.write(value, contents.elements(), type -> file.key(number, key, deadline, type));
+                    RdbValueWriter.write(
+                            value, contents.elements(), format, type -> file.key(number, key, deadline, type));
                     return true;
                 }));
         file.finish();

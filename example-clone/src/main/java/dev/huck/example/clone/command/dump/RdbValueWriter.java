@@ -3,11 +3,14 @@ package dev.huck.example.clone.command.dump;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.command.zset.ScoreCodec;
+import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.rdb.RdbOutput;
 import dev.huck.example.clone.rdb.RdbStream;
 import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
 import dev.huck.example.clone.store.CollectionElementStore;
+import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.ListChunk;
@@ -18,16 +21,28 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /** Writes values in the RDB format, element by element. Redis packs small collections itself when it loads them. */
-final class RdbValueWriter {
+public final class RdbValueWriter {
     private RdbValueWriter() {}
+
+    /** Returns the oldest format of Redis that holds a value. */
+    static RdbFormat oldestFormat(StoredValue value, ReadableBTree elements) {
+        return value.firstFieldDeadline() == ExpiryIndex.NONE ? RdbFormat.DEFAULT : RdbFormat.REDIS_7_4;
+    }
+
+    /** Returns the oldest format of Redis that holds all values. Not for the state machine's thread, because it may read all keys. */
+    static RdbFormat oldestFormat(Database.CapturedDatabases data) {
+        return data.hasFieldDeadlines() ? RdbFormat.REDIS_7_4 : RdbFormat.DEFAULT;
+    }
 
     /**
      * Writes an RDB value.
      *
      * @param elements the live or captured entries of all collections
+     * @param format must {@linkplain RdbFormat#holds hold} the value
      * @param header writes the given type code, with anything else that precedes the value, and returns the output
      */
-    static void write(StoredValue value, ReadableBTree elements, IntFunction<RdbOutput> header) {
+    public static void write(
+            StoredValue value, ReadableBTree elements, RdbFormat format, IntFunction<RdbOutput> header) {
         switch (value.kind()) {
             case STRING -> header.apply(RdbType.STRING).string(value.content());
             case LIST -> {
@@ -39,13 +54,18 @@ final class RdbValueWriter {
             }
             case HASH -> {
                 boolean expires = value.firstFieldDeadline() != ExpiryIndex.NONE;
-                hash(value, elements, header.apply(expires ? RdbType.EXPIRING_HASH : RdbType.HASH));
+                if (expires && format.isValkey()) {
+                    hashOfValkey(value, elements, header.apply(RdbType.EARLY_EXPIRING_HASH));
+                } else {
+                    hash(value, elements, header.apply(expires ? RdbType.EXPIRING_HASH : RdbType.HASH));
+                }
             }
             case SET -> fields(value, elements, header.apply(RdbType.SET));
             case ZSET -> fields(value, elements, header.apply(RdbType.ZSET));
             case STREAM -> {
                 RdbStream stream = RdbStreamConverter.load(value, elements);
-                RdbStreamWriter.write(stream, header.apply(RdbStreamWriter.type(stream)));
+                int type = RdbStreamWriter.type(stream, format);
+                RdbStreamWriter.write(stream, type, header.apply(type));
             }
         }
     }
@@ -63,6 +83,17 @@ final class RdbValueWriter {
             }
             out.string(field);
             out.string(bytes, offset, length);
+            return true;
+        });
+    }
+
+    private static void hashOfValkey(StoredValue hash, ReadableBTree elements, RdbOutput out) {
+        out.number(HashValue.storedSize(hash, elements));
+        HashValue.visitStored(hash, elements, (field, marked, bytes, offset, length) -> {
+            long deadline = HashValue.storedDeadline(hash, elements, field);
+            out.string(field);
+            out.string(bytes, offset, length);
+            out.time(deadline == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : deadline);
             return true;
         });
     }
