@@ -290,6 +290,8 @@ public final class CommandTable {
 
         private UnaryOperator<WriteHandler> around = UnaryOperator.identity();
 
+        private UnaryOperator<ReadHandler> aroundReads = UnaryOperator.identity();
+
         private Builder() {}
 
         /**
@@ -301,6 +303,17 @@ public final class CommandTable {
          */
         public Builder around(UnaryOperator<WriteHandler> wrap) {
             around = wrap;
+            return this;
+        }
+
+        /**
+         * Like {@link #around}, for the read commands that are declared after this call.
+         *
+         * @param wrap returns a handler that calls the handler it is given
+         * @return this
+         */
+        public Builder aroundReads(UnaryOperator<ReadHandler> wrap) {
+            aroundReads = wrap;
             return this;
         }
 
@@ -435,7 +448,8 @@ public final class CommandTable {
          * @return this
          */
         public Builder read(String name, Arity arity, ReadHandler handler, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new ReadEntry(handler));
+            return add(
+                    describe.apply(CommandSpec.of(name, arity, "readonly")), new ReadEntry(aroundReads.apply(handler)));
         }
 
         /**

@@ -46,6 +46,12 @@ public record Health(List<Check> checks) {
      */
     public static final String GROUPS = "groups";
 
+    /**
+     * The name of the check that a node has only while its state machine, or that of one of its shards, gives a
+     * {@link Machine#notReadyReason}.
+     */
+    public static final String DATA = "data";
+
     /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);

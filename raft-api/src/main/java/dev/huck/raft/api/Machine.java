@@ -135,6 +135,18 @@ public interface Machine extends RedisHooks {
     default void tick(WriteContext context) throws IOException {}
 
     /**
+     * Says that clients should not be sent to this node, such as while the application loads data that it can't serve
+     * yet. The reason fails the check {@link Health#DATA}, and so {@code RAFT READY} and {@code /readyz}. The node still
+     * executes every command, votes and leads. Called on any thread, so read only a volatile field. Of a node's other
+     * groups, only its shards count.
+     *
+     * @return one line for the operator; empty, the default, if the state machine can serve clients
+     */
+    default Optional<String> notReadyReason() {
+        return Optional.empty();
+    }
+
+    /**
      * Adds sections to the {@code INFO} command: each title maps to {@code name → value} lines. Called on the state
      * machine's thread.
      *

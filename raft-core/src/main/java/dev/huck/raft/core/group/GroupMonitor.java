@@ -7,12 +7,14 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ReplicaRecord;
+import dev.huck.raft.core.server.command.ReadinessCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +82,7 @@ public final class GroupMonitor {
         return isMovedAway ? null : replica;
     }
 
-    /** Returns the checks {@link Health#REPLICAS} and {@link Health#GROUPS}; none in a cluster with one group. */
+    /** Returns the checks {@link Health#REPLICAS}, {@link Health#GROUPS} and {@link Health#DATA}; none in a cluster with one group. */
     List<Health.Check> checks() {
         // Read first, so that the reports are at least as new.
         boolean isComplete = host.isDirectoryCurrent();
@@ -99,7 +101,28 @@ public final class GroupMonitor {
                 .map(replica -> replica.group() + " (" + replica.detail().replaceAll("\\s+", " ") + ")")
                 .toList();
         String detail = findings.isEmpty() ? "healthy replicas: " + replicas.size() : GroupNames.abbreviate(findings);
-        return List.of(restarted, new Health.Check(Health.GROUPS, findings.isEmpty(), detail));
+        List<Health.Check> checks =
+                new ArrayList<>(List.of(restarted, new Health.Check(Health.GROUPS, findings.isEmpty(), detail)));
+        checkDataOfShards(replicas).ifPresent(checks::add);
+        return checks;
+    }
+
+    /** Every client needs all shards, whereas any other group has clients of its own. */
+    private Optional<Health.Check> checkDataOfShards(List<ReplicaReport> replicas) {
+        for (ReplicaReport replica : replicas) {
+            RunningReplica running = replica.running();
+            Optional<Health.Check> failed =
+                    running == null || host.directory().shards().shardOf(replica.group()) < 0
+                            ? Optional.empty()
+                            : ReadinessCheck.checkData(running.context().machine());
+            if (failed.isPresent()) {
+                return Optional.of(new Health.Check(
+                        Health.DATA,
+                        false,
+                        replica.group() + ": " + failed.get().detail()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the fields of the section {@code Groups} of {@code INFO}; none in a cluster with one group. */

@@ -49,7 +49,7 @@ public record ReplicaReport(
                     ? new ReplicaReport(group.name(), record, null, null, Condition.CATCHING_UP, "is starting")
                     : new ReplicaReport(group.name(), record, null, null, Condition.FAILING, "can't start: " + problem);
         }
-        Health health = running.node().health();
+        Health health = running.node().health().without(Health.DATA);
         List<String> findings = health.checks().stream()
                 .filter(check -> !check.passed())
                 .map(check -> check.name() + ": " + check.detail())

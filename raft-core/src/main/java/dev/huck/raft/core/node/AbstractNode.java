@@ -287,6 +287,7 @@ public abstract class AbstractNode implements Node, Gateway {
     public Health health() {
         List<Health.Check> checks = new ArrayList<>(
                 ReadinessCheck.of(currentCluster(), clients().runner()).checks());
+        ReadinessCheck.checkData(clients().context().machine()).ifPresent(checks::add);
         clients().checkBackups().ifPresent(checks::add);
         checks.addAll(groupHost.checks());
         return new Health(checks);

@@ -45,6 +45,9 @@ final class ShardedInfo {
             "tracking_total_keys",
             "tracking_total_items");
 
+    /** The fields of which the greatest value counts. */
+    private static final Set<String> MAXIMA = Set.of("standby_lag_ms", "fenced", "async_loading");
+
     private final Map<String, Map<String, String>> sections;
 
     ShardedInfo(String home) {
@@ -84,7 +87,10 @@ final class ShardedInfo {
                                     name,
                                     value,
                                     (sum, more) -> Long.toString(Long.parseLong(sum) + Long.parseLong(more)));
-                        } else if (name.equals("standby_lag_ms") || name.equals("fenced")) {
+                        } else if (name.equals("standby_loading")) {
+                            own.put(name, value);
+                            own.put("loading", value);
+                        } else if (MAXIMA.contains(name)) {
                             own.merge(
                                     name,
                                     value,

@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Health.Check;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Role;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -51,6 +53,7 @@ public final class ReadinessCheck {
                             reply -> {
                                 List<Check> checks = new ArrayList<>(
                                         of(cluster, client.runner()).checks());
+                                checkData(client.context().machine()).ifPresent(checks::add);
                                 checks.addAll(client.context().group().checks());
                                 answer(new Health(checks), options, reply);
                             },
@@ -83,7 +86,12 @@ public final class ReadinessCheck {
         }
     }
 
-    /** Runs all health checks. */
+    /** Returns the check {@link Health#DATA}, if it fails. It concerns only clients, so {@link #of} lacks it. */
+    public static Optional<Check> checkData(Machine machine) {
+        return machine.notReadyReason().map(reason -> new Check(Health.DATA, false, reason.replaceAll("\\s+", " ")));
+    }
+
+    /** Runs the checks of the replica's part in its group. */
     public static Health of(ClusterAdmin cluster, StateMachineRunner runner) {
         if (runner.startup().isStarting()) {
             String detail =
