@@ -100,6 +100,11 @@ public final class CommandHeapGuard {
         return dataBytes.getAsLong();
     }
 
+    /** Whether the data can grow by this many bytes, and still leave a tenth of the heap until its limit. */
+    public boolean hasAmpleRoomFor(long bytes) {
+        return bytes + heap() / 10 <= growthLimit();
+    }
+
     /** Returns the number of bytes by which the data may grow before it fills half of the heap. */
     private long growthLimit() {
         long limit = limit();

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,15 @@ public final class Database {
     private static final int MAX_PREFETCHED_KEY_BYTES = 256;
 
     /** The databases by number. An element is null if that database was never selected. */
-    private final @Nullable DatabaseContents[] all = new DatabaseContents[COUNT];
+    private @Nullable DatabaseContents[] all = new DatabaseContents[COUNT];
+
+    /**
+     * A second set of databases, into which a standby loads a new copy; null if there is none. While {@link #isInHidden},
+     * it has changed places with {@link #all}.
+     */
+    private @Nullable DatabaseContents @Nullable [] hidden;
+
+    private boolean isInHidden;
 
     private final WatchedKeyVersions watchVersions = new WatchedKeyVersions();
     private final KeyAccessTracker accessTracker = new KeyAccessTracker();
@@ -432,7 +441,9 @@ public final class Database {
     }
 
     private void beforeChange(WriteContext context, byte[] key) {
-        keyReporter.changed(key);
+        if (!isInHidden) {
+            keyReporter.changed(key);
+        }
         effects.onKeyChanged(key);
         recordChange(context, selected, key);
         if (context.isPast(current.fieldDeadlines.next())) {
@@ -457,7 +468,7 @@ public final class Database {
     }
 
     private void recordChange(WriteContext context, int database, byte[] key) {
-        if (versionGate.isUpgraded(context)) {
+        if (versionGate.isUpgraded(context) && !isInHidden) {
             watchVersions.recordChange(context, database, key);
         }
     }
@@ -530,6 +541,39 @@ public final class Database {
         all[first] = other;
         all[second] = one;
         select(selected);
+    }
+
+    /** Whether there are hidden databases, which count as data, but which only {@link #useHidden} gives access to. */
+    public boolean hasHidden() {
+        return hidden != null;
+    }
+
+    /** Replaces any hidden databases with empty ones. */
+    public void createHidden() {
+        hidden = new DatabaseContents[COUNT];
+    }
+
+    public void discardHidden() {
+        hidden = null;
+    }
+
+    /** Lets all other methods work on the hidden databases, or on the visible ones again. The caller must switch back. */
+    public void useHidden(boolean uses) {
+        if (uses != isInHidden) {
+            @Nullable DatabaseContents[] other = Objects.requireNonNull(hidden);
+            hidden = all;
+            all = other;
+            isInHidden = uses;
+            select(selected);
+        }
+    }
+
+    /** Replaces the visible databases with the hidden ones. The caller must first {@link #clear} the visible ones. */
+    public void revealHidden(WriteContext context) {
+        all = Objects.requireNonNull(hidden);
+        hidden = null;
+        select(selected);
+        watchVersions.recordChangeOfAllKeys(context);
     }
 
     /** Records a change, for {@code WATCH}, of all keys that enter or leave a database in a flush or swap. */
@@ -651,8 +695,12 @@ public final class Database {
 
     /** Estimates the memory usage of all databases in bytes. The result is the same on every node. */
     public long estimatedBytes() {
+        return estimatedBytes(all) + (hidden == null ? 0 : estimatedBytes(hidden));
+    }
+
+    private static long estimatedBytes(@Nullable DatabaseContents[] databases) {
         long sum = 0;
-        for (DatabaseContents contents : all) {
+        for (DatabaseContents contents : databases) {
             sum += contents == null ? 0 : contents.estimatedBytes();
         }
         return sum;
@@ -682,7 +730,11 @@ public final class Database {
     public void configure(WriteContext context, ReplicatedSettings next) {
         if (next.policy().tracksAccess != settings.policy().tracksAccess) {
             accessTracker.since(ExpiryIndex.now(context));
-            Arrays.stream(all).filter(Objects::nonNull).forEach(contents -> contents.accessStats.clear());
+            Stream.of(all, hidden)
+                    .filter(Objects::nonNull)
+                    .flatMap(Arrays::stream)
+                    .filter(Objects::nonNull)
+                    .forEach(contents -> contents.accessStats.clear());
         }
         setSettings(next);
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,22 +51,13 @@ public final class KeyspaceSnapshotFormat {
                 && image.settings().equals(ReplicatedSettings.DEFAULT)
                 && image.trackedSince() == 0;
         out.writeInt(isPlain ? FIRST_VERSION : image.hasFieldDeadlines() ? VERSION : TYPES_VERSION);
-        for (Map.Entry<Integer, DatabaseContents.CapturedContents> each :
-                image.databases().entrySet()) {
-            DatabaseContents.CapturedContents contents = each.getValue();
-            if (each.getKey() != 0) {
-                out.writeByte(each.getKey());
-            }
-            write(contents.keys(), contents.elements(), out);
-            if (isPlain) {
-                return;
-            } else if (each.getKey() == 0) {
-                out.writeByte(image.databases().size() - 1);
-            }
+        if (isPlain) {
+            DatabaseContents.CapturedContents only =
+                    Objects.requireNonNull(image.databases().get(0));
+            write(only.keys(), only.elements(), out);
+            return;
         }
-        for (DatabaseContents.CapturedContents contents : image.databases().values()) {
-            write(contents.accessStats(), contents.elements(), out);
-        }
+        writeDatabases(image, out);
         writeChanges(image.watchVersions(), out);
         out.writeLong(image.trackedSince());
         Map<String, String> settings = image.settings().stored();
@@ -73,6 +65,24 @@ public final class KeyspaceSnapshotFormat {
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             out.writeUTF(setting.getKey());
             out.writeUTF(setting.getValue());
+        }
+    }
+
+    /** Writes only the entries and the access statistics of all databases. */
+    public static void writeDatabases(Database.CapturedDatabases image, DataOutput out) throws IOException {
+        for (Map.Entry<Integer, DatabaseContents.CapturedContents> each :
+                image.databases().entrySet()) {
+            DatabaseContents.CapturedContents contents = each.getValue();
+            if (each.getKey() != 0) {
+                out.writeByte(each.getKey());
+            }
+            write(contents.keys(), contents.elements(), out);
+            if (each.getKey() == 0) {
+                out.writeByte(image.databases().size() - 1);
+            }
+        }
+        for (DatabaseContents.CapturedContents contents : image.databases().values()) {
+            write(contents.accessStats(), contents.elements(), out);
         }
     }
 
@@ -102,10 +112,19 @@ public final class KeyspaceSnapshotFormat {
             throw new IOException("a snapshot of format " + version + "; this version of the clone reads up to "
                     + VERSION + ": install the one that wrote it, or a newer one");
         }
-        readKeys(in, version, database.open(0));
         if (version == FIRST_VERSION) {
+            readKeys(in, version, database.open(0));
             return;
         }
+        readDatabases(in, database);
+        long[] changes = readChanges(in);
+        long trackedSince = in.readLong();
+        database.restore(changes, readSettings(in), trackedSince);
+    }
+
+    /** Reads what {@link #writeDatabases} has written into empty databases. */
+    public static void readDatabases(DataInput in, Database database) throws IOException {
+        readKeys(in, VERSION, database.open(0));
         List<DatabaseContents> all = new ArrayList<>(List.of(database.open(0)));
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             int number = in.readUnsignedByte();
@@ -113,14 +132,11 @@ public final class KeyspaceSnapshotFormat {
                 throw new IOException("database " + number + " in the snapshot");
             }
             all.add(database.open(number));
-            readKeys(in, version, database.open(number));
+            readKeys(in, VERSION, database.open(number));
         }
         for (DatabaseContents contents : all) {
             readAccessStats(in, contents.accessStats);
         }
-        long[] changes = readChanges(in);
-        long trackedSince = in.readLong();
-        database.restore(changes, readSettings(in), trackedSince);
     }
 
     private static void readKeys(DataInput in, int version, DatabaseContents contents) throws IOException {

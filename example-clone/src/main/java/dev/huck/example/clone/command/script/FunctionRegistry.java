@@ -91,6 +91,16 @@ final class FunctionRegistry {
         return removed != null;
     }
 
+    /** Gives each of the two registries the other's libraries. */
+    void exchange(FunctionRegistry other) {
+        Map<String, FunctionLibrary> names = byName;
+        Map<String, FunctionLibrary> functions = byFunction;
+        byName = other.byName;
+        byFunction = other.byFunction;
+        other.byName = names;
+        other.byFunction = functions;
+    }
+
     void clear() {
         byName.clear();
         byFunction.clear();

@@ -18,6 +18,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.spi.ScriptEngine;
@@ -51,6 +52,9 @@ public final class ScriptCommands {
     private final ReadOnlyMode readOnly;
     private final ReplicatedScriptCache cache = new ReplicatedScriptCache();
     private final FunctionRegistry libraries = new FunctionRegistry();
+    /** The libraries of a standby's new copy, which is loaded beside the old one. */
+    private final FunctionRegistry hiddenLibraries = new FunctionRegistry();
+
     private final ScriptAcl user = new ScriptAcl();
     private final RecentLibraryChanges recentChanges = new RecentLibraryChanges();
     private final NodeScriptCache nodeCache = new NodeScriptCache();
@@ -378,6 +382,28 @@ public final class ScriptCommands {
         Map<String, byte[]> sources = new TreeMap<>();
         libraries.all().forEach(library -> sources.put(library.name(), library.source()));
         return sources;
+    }
+
+    /** Lets the libraries change places with the hidden libraries. */
+    public void exchangeLibraries() {
+        libraries.exchange(hiddenLibraries);
+    }
+
+    public void discardHiddenLibraries() {
+        hiddenLibraries.clear();
+    }
+
+    /** Captures the hidden libraries, as a part of a snapshot. */
+    public Snapshot captureHiddenLibraries() {
+        List<byte[]> stored =
+                hiddenLibraries.all().stream().map(ScriptCommands::stored).toList();
+        return out -> ReplicatedScriptCache.write(stored, out);
+    }
+
+    public void restoreHiddenLibraries(DataInput in) throws IOException {
+        exchangeLibraries();
+        replaceLibraries(ReplicatedScriptCache.read(in));
+        exchangeLibraries();
     }
 
     public boolean hasLibraries() {
