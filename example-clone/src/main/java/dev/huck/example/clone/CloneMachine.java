@@ -72,6 +72,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.UnescapedErrors;
@@ -354,6 +355,21 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
     @Override
     public List<Metric> measurements() {
         return KeyspaceMetrics.of(database, imports.lagMillis());
+    }
+
+    @Override
+    public @Nullable ReplicationInfo replication() {
+        return exports.replicationInfo();
+    }
+
+    @Override
+    public long reclaimableBytes() {
+        return exports.reclaimableBytes();
+    }
+
+    @Override
+    public void reclaimMemory() {
+        exports.reclaimMemory();
     }
 
     @Override

@@ -165,4 +165,21 @@ public interface Machine extends RedisHooks {
     default List<Metric> measurements() {
         return List.of();
     }
+
+    /**
+     * Estimates the memory that {@link #reclaimMemory} would free: memory that holds no replicated state, such as a cache,
+     * or what the state machine keeps for a slow consumer. Called often and on any thread, so return a stored value.
+     *
+     * @return the number of bytes; 0 by default
+     */
+    default long reclaimableBytes() {
+        return 0;
+    }
+
+    /**
+     * Frees the memory that {@link #reclaimableBytes} counts. A node calls this method when its heap is nearly full, before it
+     * refuses any write. Only that node does so, so neither data nor replies may change. Called on any thread; must not
+     * block or throw.
+     */
+    default void reclaimMemory() {}
 }

@@ -90,6 +90,15 @@ public interface RedisHooks {
     default void resetStatistics() {}
 
     /**
+     * Describes the stream that servers outside the cluster follow. May be called on any thread.
+     *
+     * @return null, the default, while the state machine keeps no such stream
+     */
+    default @Nullable ReplicationInfo replication() {
+        return null;
+    }
+
+    /**
      * The Redis version that {@code INFO} and {@code HELLO} report, from which clients decide which commands they can
      * use. May be called from any thread.
      *

@@ -1,20 +1,13 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.command.dump.RdbSyncCommand.CapturedDump;
-import dev.huck.raft.api.Client;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Result;
-import dev.huck.raft.api.spi.ByteConnection;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -23,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers one {@code PSYNC} on a thread of its own: sends a dump if necessary, and then this replica's {@link ReplicationStream}. The link ends
- * when the stream gets a new ID or stalls, and the follower then connects again.
+ * Answers one {@code PSYNC} or {@code SYNC} on a thread of its own: sends a dump if necessary, and then this replica's
+ * {@link ReplicationStream}. The link ends when the stream gets a new ID or stalls, and the follower then connects again.
  */
 final class FollowerLink implements RdbSyncCommand.Sender {
     /** After any other error code, a Redis replica would fall back to {@code SYNC} and wrongly consider itself up to date. */
     static final String REFUSAL_CODE = "NOMASTERLINK ";
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
-    private static final Command PING = Command.of(ReplicationCommands.PING);
     private static final long PING_INTERVAL_MILLIS = 500;
+    private static final long START_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The pings keep a stream going, unless this replica has lost its group or replaced its state machine. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,24 +40,31 @@ final class FollowerLink implements RdbSyncCommand.Sender {
 
     private static final Semaphore LINKS = new Semaphore(MAX_LINKS);
 
-    private final String followedId;
+    private final FollowerHandshake handshake;
+    private final FollowerCapabilities capabilities;
     private final long followedOffset;
-    private final ByteConnection connection;
+    private final boolean isPsync;
+    private final String remote;
 
-    /** @param dump null if the follower continues */
+    /** The feature that keeps the follower from continuing; null for none. */
+    private @Nullable RedisFeature lacked;
+
+    /** A reader of the stream, with the ID to which its position belongs. */
     private record Start(
-            ReplicationStream stream, String id, ReplicationBacklog.Reader reader, @Nullable CapturedDump dump) {}
-
-    private FollowerLink(String followedId, long followedOffset, ByteConnection connection) {
-        this.followedId = followedId;
-        this.followedOffset = followedOffset;
-        this.connection = connection;
+            RdbSyncCommand state, String id, ReplicationBacklog backlog, ReplicationBacklog.Reader reader) {
+        static Optional<Start> at(RdbSyncCommand state, ReplicationBacklog backlog, long offset) {
+            return Optional.ofNullable(backlog.openReader(offset))
+                    .map(reader -> new Start(state, state.stream().id(), backlog, reader));
+        }
     }
 
-    /** The command names the first byte that the follower lacks, counting from 1. */
-    static FollowerLink of(Command psync, ByteConnection connection) {
-        return new FollowerLink(
-                psync.string(0), psync.string(1).matches("\\d{1,18}") ? psync.integer(1) - 1 : -1, connection);
+    /** @param request names the first byte that the follower lacks, counting from 1, unless it is {@code SYNC} */
+    FollowerLink(Command request, FollowerHandshake handshake, String remote) {
+        this.handshake = handshake;
+        this.remote = remote;
+        isPsync = request.count() > 0;
+        capabilities = new FollowerCapabilities(handshake, isPsync ? request.string(0) : "?");
+        followedOffset = isPsync && request.string(1).matches("\\d{1,18}") ? request.integer(1) - 1 : -1;
     }
 
     @Override
@@ -73,25 +73,55 @@ final class FollowerLink implements RdbSyncCommand.Sender {
             throw new CommandException("this node has " + MAX_LINKS + " followers already");
         }
         try {
-            if (StateAccess.send(replica, PING) instanceof Result.Error error) {
-                throw new CommandException(error.message());
-            }
             download.enableKeepAlive();
-            Start start = StateAccess.call(replica, this::tryToContinue).orElse(null);
-            if (start == null) {
-                start = sendDump(replica, download);
+            RdbSyncCommand state = awaitStream(replica, download);
+            try (ConnectedFollowers.Entry entry = state.followers().add(handshake, download, replica)) {
+                follow(replica, download, entry);
             }
-            try (ReplicationBacklog.Reader reader = start.reader()) {
-                if (start.dump() == null) {
-                    LOG.info("the follower {} continues at offset {}", connection.remote(), reader.position());
-                    download.write(line("+CONTINUE " + start.id()));
-                }
-                stream(start, replica, download);
-            }
+        } catch (CommandException e) {
+            LOG.warn("the follower {} is refused: {}", remote, e.getMessage());
+            throw e;
         } catch (IOException e) {
-            LOG.info("the follower {} is disconnected: {}", connection.remote(), e.getMessage());
+            LOG.info("the follower {} is disconnected: {}", remote, e.getMessage());
         } finally {
             LINKS.release();
+        }
+    }
+
+    private static RdbSyncCommand awaitStream(Node replica, RdbDownloadStream download) throws IOException {
+        for (long since = System.nanoTime(); System.nanoTime() - since < STALL_NANOS; ) {
+            RdbSyncCommand state = StateAccess.call(replica, same -> same);
+            StateAccess.propose(replica, ReplicationCommands.PING);
+            if (state.stream().backlog() != null) {
+                return state;
+            }
+            download.keepAlive();
+            LockSupport.parkNanos(START_POLL_NANOS);
+        }
+        throw new CommandException("CLUSTERDOWN the cluster has not started its replication stream");
+    }
+
+    private void follow(Node replica, RdbDownloadStream download, ConnectedFollowers.Entry entry) throws IOException {
+        Start continued = tryToContinue(replica);
+        Start start = continued == null ? sendDump(replica, download) : continued;
+        try (ReplicationBacklog.Reader reader = start.reader()) {
+            if (continued != null) {
+                LOG.info("the follower {} continues at offset {}", remote, reader.position());
+                download.write(line("+CONTINUE " + capabilities.idOf(start.id())));
+            }
+            entry.onStreaming(continued == null ? 0 : reader.position());
+            stream(start, replica, download);
+        } finally {
+            if (continued == null && download.hasClientLeft() && download.acknowledgement() == null) {
+                warnOfDumpNotLoaded();
+            }
+        }
+    }
+
+    private void warnOfDumpNotLoaded() {
+        String needs = capabilities.onDumpNotLoaded();
+        if (needs != null) {
+            LOG.warn("the follower {} has not loaded its dump, and may be too old: the cluster has {}", remote, needs);
         }
     }
 
@@ -99,75 +129,92 @@ final class FollowerLink implements RdbSyncCommand.Sender {
         return ByteBuffer.wrap((text + "\r\n").getBytes(StandardCharsets.US_ASCII));
     }
 
-    private Optional<Start> tryToContinue(RdbSyncCommand state) {
-        ReplicationStream stream = state.stream();
-        ReplicationBacklog backlog = stream.backlog();
-        return Optional.ofNullable(
-                        backlog != null && stream.continues(followedId, followedOffset)
-                                ? backlog.openReader(followedOffset)
-                                : null)
-                .map(reader -> new Start(stream, stream.id(), reader, null));
+    /** Returns null if the follower needs a dump. */
+    private @Nullable Start tryToContinue(Node replica) {
+        Start start = StateAccess.call(replica, state -> {
+                    ReplicationBacklog backlog = state.stream().backlog();
+                    return backlog != null && state.stream().continues(capabilities.followedId(), followedOffset)
+                            ? Start.at(state, backlog, followedOffset)
+                            : Optional.<Start>empty();
+                })
+                .orElse(null);
+        if (start != null && handshake.isServer() && !understandsBacklog(start)) {
+            start.reader().close();
+            return null;
+        }
+        return start;
     }
 
-    private static Optional<Start> capture(RdbSyncCommand state) {
-        ReplicationBacklog backlog = state.stream().backlog();
-        return Optional.ofNullable(backlog == null ? null : backlog.openReader(backlog.end()))
-                .map(reader -> new Start(state.stream(), state.stream().id(), reader, state.capture()));
+    private boolean understandsBacklog(Start start) {
+        NewCommandScanner scanner = new NewCommandScanner(capabilities::has);
+        try (ReplicationBacklog.Reader ahead = start.reader().duplicate()) {
+            for (long end = start.backlog().end(); lacked == null && ahead.position() < end; ) {
+                lacked = scanner.scan(ahead.next(0));
+            }
+            return lacked == null;
+        } catch (IOException dropped) {
+            return false;
+        }
     }
 
     private Start sendDump(Node replica, RdbDownloadStream download) throws IOException {
-        try {
-            while (!RdbSyncCommand.RUNNING.tryAcquire(PING_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-                download.keepAlive();
-            }
-        } catch (InterruptedException e) {
-            throw new InterruptedIOException();
-        }
-        try {
-            Start start = StateAccess.call(replica, FollowerLink::capture)
+        record Captured(Start start, CapturedDump dump) {}
+        try (RunningDump permit = RunningDump.acquire(download)) {
+            Captured captured = StateAccess.call(
+                            replica, state -> Optional.ofNullable(state.stream().backlog())
+                                    .flatMap(backlog -> Start.at(state, backlog, backlog.end()))
+                                    .map(start -> new Captured(start, state.capture(permit))))
                     .orElseThrow(() -> new CommandException("the stream has just ended"));
-            LOG.info("the follower {} gets a dump", connection.remote());
-            try {
-                connection.write(
-                        line("+FULLRESYNC " + start.id() + " " + start.reader().position()));
-                RdbSyncCommand.send(Objects.requireNonNull(start.dump()), download);
-            } catch (IOException | RuntimeException e) {
+            Start start = captured.start();
+            try (CapturedDump dump = captured.dump()) {
+                RdbFormat format = capabilities.chooseFormat(dump.oldestFormat(), lacked);
+                LOG.info("the follower {} gets a dump", remote);
+                if (isPsync) {
+                    download.write(line("+FULLRESYNC " + capabilities.idOf(start.id()) + " "
+                            + start.reader().position()));
+                }
+                dump.send(format, handshake, download);
+            } catch (IOException | RuntimeException | Error e) {
                 start.reader().close();
                 throw e;
             }
             return start;
-        } finally {
-            RdbSyncCommand.RUNNING.release();
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a stream without pings stalls
-    private static void stream(Start start, Node replica, RdbDownloadStream download) throws IOException {
-        try (Client pings = replica.client()) {
-            CompletableFuture<?> ping = CompletableFuture.completedFuture(true);
-            long pingedAt = System.nanoTime();
-            long advancedAt = pingedAt;
-            while (!download.isClosed()) {
-                ByteBuffer bytes = start.reader().next(PING_INTERVAL_MILLIS / 5);
-                // The ID is compared after the read, so that no byte of a later ID is sent under this one.
-                if (!start.stream().id().equals(start.id())) {
-                    return;
-                }
-                download.write(bytes);
-                long now = System.nanoTime();
-                advancedAt = bytes.hasRemaining() ? now : advancedAt;
-                if (now - advancedAt > STALL_NANOS) {
-                    throw new IOException("this replica gets no entries");
-                } else if (ping.isDone() && now - pingedAt > TimeUnit.MILLISECONDS.toNanos(PING_INTERVAL_MILLIS)) {
-                    pingedAt = now;
-                    ping = pings.send(PING).toCompletableFuture();
-                }
-                if (bytes.remaining() < BATCH_BYTES) {
-                    LockSupport.parkNanos(BATCH_NANOS);
-                }
+    private void stream(Start start, Node replica, RdbDownloadStream download) throws IOException {
+        ReplicationStream stream = start.state().stream();
+        NewCommandScanner scanner = handshake.isServer() ? new NewCommandScanner(capabilities::has) : null;
+        long pingedAt = System.nanoTime();
+        long advancedAt = pingedAt;
+        while (!download.isClosed()) {
+            ByteBuffer bytes = start.reader().next(PING_INTERVAL_MILLIS / 5);
+            // The ID is compared after the read, so that no byte of a later ID is sent under this one. A client that
+            // can't
+            // change its ID stays connected, because it would otherwise need a new dump.
+            if (stream.backlog() != start.backlog()
+                    || (handshake.acceptsNewIds() && !stream.id().equals(start.id()))) {
+                return;
             }
-        } catch (HuckException stopped) {
-            throw new IOException("this replica has stopped", stopped);
+            ByteBuffer unscanned = bytes.duplicate();
+            RedisFeature unknown = scanner == null ? null : scanner.scan(unscanned);
+            if (unknown != null) {
+                download.write(bytes.limit(unscanned.position()));
+                LOG.warn("the follower {} needs a new dump, because it may lack {}", remote, unknown.description);
+                return;
+            }
+            download.write(bytes);
+            long now = System.nanoTime();
+            advancedAt = bytes.hasRemaining() ? now : advancedAt;
+            if (now - advancedAt > STALL_NANOS) {
+                throw new IOException("this replica gets no entries");
+            } else if (now - pingedAt > TimeUnit.MILLISECONDS.toNanos(PING_INTERVAL_MILLIS)) {
+                pingedAt = now;
+                StateAccess.proposeQuietly(replica, ReplicationCommands.PING);
+            }
+            if (bytes.remaining() < BATCH_BYTES) {
+                LockSupport.parkNanos(BATCH_NANOS);
+            }
         }
     }
 }

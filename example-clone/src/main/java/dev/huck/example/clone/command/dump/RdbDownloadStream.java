@@ -7,8 +7,13 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** An output stream that sends an RDB file over a client connection, and blocks while the client is not reading. */
 final class RdbDownloadStream extends OutputStream implements ByteHandler {
@@ -18,8 +23,23 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
 
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final Pattern ACK = Pattern.compile("(?i)\r\nACK\r\n\\$\\d+\r\n(\\d{1,18})\r\n");
+    private static final int MAX_ACK_BYTES = 128;
+
+    /** The offset that a follower has applied, and when it said so. */
+    record Acknowledgement(long offset, long nanoTime) {}
+
     private final ByteConnection connection;
     private boolean isClosed;
+    private volatile @Nullable String abortReason;
+
+    /** Since when a write waits for the client; 0 while none does. */
+    private long blockedSince;
+
+    /** The last bytes from the client. Used by the connection's thread. */
+    private final StringBuilder input = new StringBuilder();
+
+    private volatile @Nullable Acknowledgement acknowledgement;
 
     /** When the next line break is due; 0 unless the client is a follower. Used by the sending thread. */
     private long keepAliveAt;
@@ -37,7 +57,7 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         for (int done = 0; done < length; done += CHUNK_BYTES) {
             if (!await(connection::isWritable)) {
-                throw new IOException("the client does not read");
+                throw new IOException(Objects.requireNonNullElse(abortReason, "it has left, or does not read"));
             }
             connection.write(ByteBuffer.wrap(bytes, offset + done, Math.min(CHUNK_BYTES, length - done)));
         }
@@ -51,9 +71,16 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
         keepAliveAt = System.nanoTime() + KEEP_ALIVE_NANOS;
     }
 
-    /** Sends a follower a line break each second, with which Redis shows that a dump is still being prepared. */
+    /**
+     * Sends a follower a line break each second, with which Redis shows that a dump is still being prepared.
+     *
+     * @throws IOException if the dump was aborted
+     */
     void keepAlive() throws IOException {
-        if (keepAliveAt != 0 && System.nanoTime() - keepAliveAt > 0) {
+        String reason = abortReason;
+        if (reason != null) {
+            throw new IOException(reason);
+        } else if (keepAliveAt != 0 && System.nanoTime() - keepAliveAt > 0) {
             enableKeepAlive();
             write('\n');
         }
@@ -61,6 +88,29 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
 
     synchronized boolean isClosed() {
         return isClosed;
+    }
+
+    /** Makes the sending thread fail. Thread-safe. */
+    synchronized void abort(String reason) {
+        abortReason = reason;
+        isClosed = true;
+        notifyAll();
+    }
+
+    /** Whether the client has closed the connection. */
+    synchronized boolean hasClientLeft() {
+        return isClosed && abortReason == null;
+    }
+
+    /** Whether the sending thread has waited that long for the client. Thread-safe. */
+    synchronized boolean isStalledFor(Duration time) {
+        return !isClosed && blockedSince != 0 && System.nanoTime() - blockedSince > time.toNanos();
+    }
+
+    /** Returns null until the client has sent {@code REPLCONF ACK}. Thread-safe. */
+    @Nullable
+    Acknowledgement acknowledgement() {
+        return acknowledgement;
     }
 
     /** Sends an error in place of the dump. */
@@ -79,7 +129,8 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
 
     /** Waits until the condition holds. Returns false if the client disconnects or the timeout expires. */
     private synchronized boolean await(BooleanSupplier condition) throws InterruptedIOException {
-        long end = System.nanoTime() + TIMEOUT_NANOS;
+        blockedSince = System.nanoTime();
+        long end = blockedSince + TIMEOUT_NANOS;
         try {
             while (!isClosed && !condition.getAsBoolean()) {
                 long left = end - System.nanoTime();
@@ -90,12 +141,21 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
             }
         } catch (InterruptedException e) {
             throw new InterruptedIOException();
+        } finally {
+            blockedSince = 0;
         }
         return !isClosed;
     }
 
     @Override
-    public void received(ByteBuffer bytes) {}
+    public void received(ByteBuffer bytes) {
+        input.append(StandardCharsets.ISO_8859_1.decode(bytes));
+        int end = 0;
+        for (Matcher ack = ACK.matcher(input); ack.find(); end = ack.end()) {
+            acknowledgement = new Acknowledgement(Long.parseLong(ack.group(1)), System.nanoTime());
+        }
+        input.delete(0, Math.max(end, input.length() - MAX_ACK_BYTES));
+    }
 
     @Override
     public synchronized void writable() {

@@ -23,6 +23,9 @@ final class ReplicationBacklog {
     /** How far a reader may be behind the backlog's first byte. */
     private static final long MAX_OVERFLOW_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
+    /** A reader that is no further behind keeps its bytes when memory is short. */
+    private static final int SPARED_CHUNKS = 16;
+
     /** Appended bytes never change, so a capture shares the chunks. */
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
 
@@ -205,21 +208,17 @@ final class ReplicationBacklog {
         }
     }
 
-    /** Returns the bytes that {@link #reclaim} can free. */
+    /** Returns the bytes that {@link #reclaim} frees at least. */
     synchronized long reclaimableBytes() {
-        return (long) Math.max(0, overflow.size() + chunks.size() - 1) * CHUNK_BYTES;
+        return (long) Math.max(0, overflow.size() + chunks.size() - 1 - SPARED_CHUNKS) * CHUNK_BYTES;
     }
 
-    /**
-     * Drops all but the last chunk.
-     *
-     * @param sparesReaders whether to keep the bytes that a reader has yet to read
-     */
-    synchronized void reclaim(boolean sparesReaders) {
+    /** Drops all bytes but those of the readers that keep up. */
+    synchronized void reclaim() {
         first = Math.max(first, base + Math.max(0, chunks.size() - 1L) * CHUNK_BYTES);
         dropChunksBeforeFirst();
-        if (!sparesReaders) {
-            overflow.clear();
+        while (overflow.size() > SPARED_CHUNKS) {
+            overflow.remove();
         }
     }
 

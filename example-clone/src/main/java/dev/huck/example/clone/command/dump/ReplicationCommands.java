@@ -8,6 +8,7 @@ import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** {@code REPLICATION}, with which {@code bin/clone follow} inspects and fences a source, and the writes that keep a {@link ReplicationStream}. */
 public final class ReplicationCommands {
     static final String PING = "replication-ping";
+
+    static final String GETACK = "replication-getack";
 
     private static final String NAME = "replication";
     private static final String STOP = "replication-stop";
@@ -66,20 +69,16 @@ public final class ReplicationCommands {
                 arity(1),
                 since5((context, command) -> readOnly.setMovedTo("")),
                 spec -> inAllGroups(spec).help("Accepts writes again."));
-        table.write(
-                "replication|backlog",
-                arity(2),
-                since5((context, command) -> stream.setBacklogBytes(backlogBytes(command))),
-                spec -> inAllGroups(spec)
-                        .check(ReplicationCommands::backlogBytes)
-                        .help(
-                                "Sets how much of the replication stream is kept for a follower that has to continue.",
-                                "size"));
+        table.write("replication|backlog", arity(2), this::setBacklog, spec -> inAllGroups(spec)
+                .check(ReplicationCommands::backlogBytes)
+                .help("Sets how much of the replication stream is kept for a follower that has to continue.", "size"));
         table.write(
                 PING,
                 arity(0),
                 since5((context, command) -> stream.ping(context, imports.sourceMillis())),
                 spec -> spec.flags("internal", "admin").help("Keeps the replication stream going; not for clients."));
+        table.write(GETACK, arity(0), this::requestAcknowledgements, spec -> spec.flags("internal", "admin")
+                .help("Asks the followers for their offsets; not for clients."));
         table.write(STOP, arity(0), since5((context, command) -> stream.stop()), spec -> spec.flags("internal", "admin")
                 .help("Ends the replication stream of a restored backup; not for clients."));
     }
@@ -98,6 +97,32 @@ public final class ReplicationCommands {
             change.accept(context, command);
             reply.ok();
         };
+    }
+
+    /** Refuses a write of a follower's link, if a member is known to lack it. */
+    static void checkBeforeProposal(Caller caller, String write) {
+        CommandVersionGate.checkReplicationBeforeProposal(caller);
+        if (write.equals(GETACK) && caller.version() < CommandVersionGate.REDIS_8_VERSION) {
+            throw CommandException.unknown(Command.of(write));
+        }
+    }
+
+    private void requestAcknowledgements(WriteContext context, Command command, Reply reply) {
+        if (CommandVersionGate.isBeforeRedis8(context)) {
+            throw CommandException.unknown(command);
+        }
+        stream.requestAcknowledgements(context);
+        reply.ok();
+    }
+
+    private void setBacklog(WriteContext context, Command command, Reply reply) {
+        CommandVersionGate.requireReplication(context, command);
+        stream.setBacklogBytes(backlogBytes(command));
+        if (stream.backlogBytes() == stream.requestedBacklogBytes() || CommandVersionGate.isBeforeRedis8(context)) {
+            reply.ok();
+        } else {
+            reply.simple("OK limited to " + stream.backlogBytes() + " bytes, an eighth of the heap");
+        }
     }
 
     private static void checkPlace(Command fence) {
@@ -120,6 +145,7 @@ public final class ReplicationCommands {
     public static boolean includes(Command command) {
         return (command.name().equals(NAME) && !(command.count() == 1 && command.is(0, "status")))
                 || command.name().equals(PING)
+                || command.name().equals(GETACK)
                 || command.name().equals(STOP);
     }
 
@@ -149,6 +175,7 @@ public final class ReplicationCommands {
         fields.put("moved-to", readOnly.movedTo());
         fields.put("is-standby", imports.isActive() ? 1 : 0);
         fields.put("backlog-size", stream.backlogBytes());
+        fields.put("backlog-size-requested", stream.requestedBacklogBytes());
         reply.value(fields);
     }
 

@@ -1,10 +1,15 @@
 package dev.huck.raft.core.platform.jvm;
 
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -12,6 +17,8 @@ import org.slf4j.Logger;
  * within moments. Only a garbage collection shows how much data is live, so one is triggered when usage is high. The
  * next collection waits long enough to keep the cost small, unless usage is too high to wait. While writes are refused,
  * further collections check whether memory is free again.
+ *
+ * <p>Before the heap counts as full, the state machines give up their {@linkplain Machine#reclaimableBytes reclaimable memory}.
  *
  * <p>The rest of the heap is left for a node's other needs: commands and replies in progress, entries being sent to
  * peers, and startup, which reads a snapshot and the log after it.
@@ -28,8 +35,26 @@ public final class HeapMonitor {
 
     /** The same for a concurrent collection, which takes longer but stops no client. */
     private static final int CONCURRENT_GC_INTERVAL_FACTOR = 3;
+
+    private static final int FULL_PERCENT = 68;
+
     /** Above this usage, writes are refused without waiting for the result of a concurrent collection. */
     private static final int URGENT_PERCENT = 88;
+
+    /** The same after memory was reclaimed, which the running collection may not free yet. */
+    private static final int URGENT_PERCENT_AFTER_RECLAIMING = 96;
+
+    /** A full heap keeps its reclaimable memory up to this usage, so that its data can still be copied to a larger cluster. */
+    private static final int RECLAIM_PERCENT_WHILE_FULL = 80;
+
+    /** Less reclaimable memory than this part of the heap is not worth another garbage collection. */
+    private static final int MIN_RECLAIMED_DIVISOR = 100;
+
+    /** Reclaimed memory may be in use for another moment, and then needs a further collection. */
+    private static final int MAX_RECLAIM_ROUNDS = 3;
+
+    /** The keys are weak, so that a stopped group needs no call. */
+    private final Set<Supplier<Machine>> groups = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final HeapMeter heap;
     private final EventThread gcThread;
@@ -38,6 +63,7 @@ public final class HeapMonitor {
     private volatile boolean full;
     private volatile boolean isUrgent;
     private volatile boolean collecting;
+    private volatile boolean hasReclaimed;
     /** When the last garbage collection ended, and how long it took. */
     private volatile long collectedAt;
 
@@ -58,6 +84,11 @@ public final class HeapMonitor {
         this.collectedAt = clock.getAsLong();
     }
 
+    /** Adds a group whose reclaimable memory this monitor may free, for as long as the caller keeps the supplier. Thread-safe. */
+    public synchronized void add(Supplier<Machine> group) {
+        groups.add(group);
+    }
+
     /** Whether the heap was full after the last garbage collection, or is too full to wait for the running one. Thread-safe. */
     public boolean wasFull() {
         return full || isUrgent;
@@ -70,7 +101,7 @@ public final class HeapMonitor {
      */
     public synchronized boolean isFull(long applied) {
         if (collecting) {
-            isUrgent = heap.collectsConcurrently() && heap.used() > heap.max() / 100 * URGENT_PERCENT;
+            isUrgent = heap.collectsConcurrently() && isTooFullToWait();
             return wasFull();
         }
         long interval =
@@ -87,12 +118,46 @@ public final class HeapMonitor {
         return full;
     }
 
+    private boolean isTooFullToWait() {
+        if (!hasReclaimed && isAbove(URGENT_PERCENT) && hasReclaimableMemory()) {
+            reclaim();
+        }
+        return isAbove(hasReclaimed ? URGENT_PERCENT_AFTER_RECLAIMING : URGENT_PERCENT);
+    }
+
+    private boolean isAbove(int percent) {
+        return heap.used() > heap.max() / 100 * percent;
+    }
+
+    private synchronized boolean hasReclaimableMemory() {
+        return groups.stream().mapToLong(each -> each.get().reclaimableBytes()).sum()
+                > heap.max() / MIN_RECLAIMED_DIVISOR;
+    }
+
+    private synchronized void reclaim() {
+        hasReclaimed = true;
+        groups.forEach(each -> each.get().reclaimMemory());
+    }
+
+    private void collectAndReclaim() {
+        for (int round = 0; ; round++) {
+            boolean hadReclaimableMemory = hasReclaimableMemory();
+            heap.collect();
+            if (round == MAX_RECLAIM_ROUNDS
+                    || !isAbove(full ? RECLAIM_PERCENT_WHILE_FULL : FULL_PERCENT)
+                    || !(hadReclaimableMemory || hasReclaimableMemory())) {
+                return;
+            }
+            reclaim();
+        }
+    }
+
     private void collect() {
         long began = clock.getAsLong();
-        heap.collect();
+        collectAndReclaim();
         long liveBytes = heap.used();
         long maxBytes = heap.max();
-        boolean now = liveBytes > maxBytes / 100 * (full ? 65 : 68);
+        boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {
             if (now) {
                 LOG.warn(
@@ -110,6 +175,7 @@ public final class HeapMonitor {
     private synchronized void onCollected(boolean isFull, long began) {
         full = isFull;
         isUrgent = false;
+        hasReclaimed = false;
         collectedAt = clock.getAsLong();
         lastGcNanos = collectedAt - began;
         collecting = false;

@@ -3,11 +3,13 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.core.model.entry.PartTag;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,9 @@ public final class OutOfMemoryWriteGuard {
     private final ReplicatedState state;
     private final BooleanSupplier proposes;
 
+    /** The monitor refers to the supplier weakly. */
+    private final Supplier<Machine> machine;
+
     // The command table that was last searched for commands that need memory. State machine thread only.
     private CommandTable searched = CommandTable.EMPTY;
     private boolean hasGrowingCommands;
@@ -56,12 +61,18 @@ public final class OutOfMemoryWriteGuard {
         this.heap = heap;
         this.state = state;
         this.proposes = proposes;
+        machine = state::machine;
+        if (heap != null) {
+            heap.add(machine);
+        }
     }
 
     /** Checks the heap after entries were applied, because the state may have grown. State machine thread only. */
     public void applied(long index) {
         applied = index;
-        if (heap != null && hasGrowingCommands() && proposes.getAsBoolean()) {
+        if (heap != null
+                && ((hasGrowingCommands() && proposes.getAsBoolean())
+                        || machine.get().reclaimableBytes() > 0)) {
             heap.isFull(index);
         }
     }

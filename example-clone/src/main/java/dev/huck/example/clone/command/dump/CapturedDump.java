@@ -1,0 +1,76 @@
+package dev.huck.example.clone.command.dump;
+
+import dev.huck.example.clone.rdb.RdbFile;
+import dev.huck.example.clone.rdb.RdbFormat;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.StoredValue;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/** The captured databases and function libraries that go into an RDB file. Any one thread may use and close it. */
+record CapturedDump(Database.CapturedDatabases data, List<byte[]> libraries) implements AutoCloseable {
+    RdbFormat oldestFormat() {
+        return RdbValueWriter.oldestFormat(data);
+    }
+
+    /** Sends the parts that the client has asked for. The dump's length must be sent first, so the dump is generated twice. */
+    void send(RdbFormat format, FollowerHandshake wanted, RdbDownloadStream download) throws IOException {
+        long[] length = {0};
+        OutputStream counter = new OutputStream() {
+            @Override
+            public void write(int one) {
+                length[0]++;
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int count) throws IOException {
+                length[0] += count;
+                download.keepAlive();
+            }
+        };
+        try {
+            write(format, wanted, counter);
+            OutputStream out = new BufferedOutputStream(download, RdbDownloadStream.CHUNK_BYTES);
+            out.write(("$" + length[0] + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            write(format, wanted, out);
+            out.flush();
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    private void write(RdbFormat format, FollowerHandshake wanted, OutputStream bytes) {
+        RdbFile.RdbFileWriter file = new RdbFile.RdbFileWriter(bytes, format);
+        if (wanted.wantsFunctions()) {
+            libraries.forEach(file::library);
+        }
+        if (wanted.wantsKeys()) {
+            writeKeys(format, file);
+        }
+        file.finish();
+    }
+
+    private void writeKeys(RdbFormat format, RdbFile.RdbFileWriter file) {
+        data.databases().forEach((number, contents) -> contents.keys()
+                .visit(new byte[0], (key, marked, stored, offset, length) -> {
+                    byte[] own = Arrays.copyOfRange(stored, offset, offset + length);
+                    StoredValue value = marked ? StoredValue.decode(own) : StoredValue.plain(own);
+                    long deadline = value.deadline() == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : value.deadline();
+                    RdbValueWriter.write(
+                            value, contents.elements(), format, type -> file.key(number, key, deadline, type));
+                    return true;
+                }));
+    }
+
+    @Override
+    public void close() {
+        data.release();
+    }
+}
