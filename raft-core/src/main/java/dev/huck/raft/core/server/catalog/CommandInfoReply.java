@@ -1,10 +1,12 @@
 package dev.huck.raft.core.server.catalog;
 
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +32,25 @@ public final class CommandInfoReply {
     /**
      * Writes the descriptions of the given commands; a null element stands for an unknown command and is written as
      * nil.
+     *
+     * @param routed the state machine's commands for a client of a cluster port; null for any other, which must not act on tips
      */
-    public static void write(Collection<? extends @Nullable CommandSpec> commands, CommandCatalog all, Reply reply) {
+    public static void write(
+            Collection<? extends @Nullable CommandSpec> commands,
+            CommandCatalog all,
+            @Nullable CommandTable routed,
+            Reply reply) {
         reply.array(commands.size());
         for (CommandSpec command : commands) {
             if (command == null) {
                 reply.nilArray();
             } else {
-                info(command, all, reply);
+                info(command, all, routed, reply);
             }
         }
     }
 
-    private static void info(CommandSpec spec, CommandCatalog all, Reply reply) {
+    private static void info(CommandSpec spec, CommandCatalog all, @Nullable CommandTable routed, Reply reply) {
         reply.array(10);
         reply.text(spec.name());
         reply.integer(spec.arity().redis());
@@ -55,10 +63,10 @@ public final class CommandInfoReply {
         reply.integer(spec.lastKey());
         reply.integer(spec.keyStep());
         writeSortedSet(spec.allCategories(), reply);
-        reply.array(0); // The tips are for the node's router, not for cluster clients.
+        reply.value(routed == null ? List.of() : ClusterClientTips.of(spec.name(), routed.tips(spec.name())));
         reply.array(spec.keySpecs().size());
         spec.keySpecs().forEach(keys -> writeKeySpec(keys, reply));
-        write(all.subcommands(spec), all, reply);
+        write(all.subcommands(spec), all, routed, reply);
     }
 
     /** Writes strings as a set reply, in sorted order. */

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
@@ -46,7 +47,7 @@ final class CommandIntrospectionCommands {
         table.add(
                 CommandSpec.of("command", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .help("Describes every command."),
-                answer((command, all, reply) -> CommandInfoReply.write(all.commands(), all, reply)));
+                this::info);
         table.add(
                 spec("count", Arity.arity(1)).help("Returns the number of commands."),
                 answer((command, all, reply) -> reply.integer(all.commands().size())));
@@ -63,7 +64,7 @@ final class CommandIntrospectionCommands {
                 answer(CommandIntrospectionCommands::keysAndFlags));
         table.add(
                 spec("info", Arity.atLeast(1)).help("Describes these commands, or all.", "[command-name ...]"),
-                answer((command, all, reply) -> CommandInfoReply.write(requestedCommands(command, all), all, reply)));
+                this::info);
         table.add(
                 spec("list", Arity.atLeast(1))
                         .help(
@@ -83,9 +84,16 @@ final class CommandIntrospectionCommands {
         };
     }
 
+    private void info(GroupChannel client, Command command) {
+        CommandCatalog all = catalog.apply(client);
+        CommandTable routed =
+                client.clusterNode() == null ? null : client.machine().commands();
+        client.answer(reply -> CommandInfoReply.write(requestedCommands(command, all), all, routed, reply), command);
+    }
+
     /** Returns the commands named as arguments, with null for unknown ones; all commands if none is named. */
     private static List<? extends @Nullable CommandSpec> requestedCommands(Command command, CommandCatalog all) {
-        if (command.count() == 1) {
+        if (command.count() <= 1) {
             return all.commands();
         }
         List<@Nullable CommandSpec> found = new ArrayList<>();
