@@ -315,7 +315,7 @@ final class InfoCommand {
     }
 
     private void replication(GroupChannel client, BiConsumer<String, Object> line) {
-        TopologyView view = topology.view();
+        TopologyView view = topology.viewFor(client);
         ReplicationRole role = ReplicationRole.of(client, view, options.standalone());
         boolean isMaster = role.isMaster();
         line.accept("role", isMaster ? "master" : "slave");

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * members appear as its replicas.
  */
 final class RedisClusterCommands {
+    /**
+     * ioredis sends no command to any shard until {@code cluster_state} is {@code ok}. So it gets the answer of a Redis Cluster with
+     * {@code cluster-require-full-coverage no}, while monitoring gets {@code fail} as soon as one shard is unavailable.
+     */
+    private static final String IOREDIS = " lib-name=ioredis";
+
     private final RedisTopology topology;
     private final Supplier<Client> clients;
     private final boolean isStandalone;
@@ -63,13 +69,18 @@ final class RedisClusterCommands {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.group("cluster");
         table.container("cluster", "Tells clients of Redis Cluster which node leads.");
-        addTopology(
-                table,
-                "info",
-                "Returns whether all slots are served, and how many nodes there are.",
-                view -> !view.hasLeader(),
-                RedisClusterCommands::info,
-                ShardTopology::info);
+        table.add(
+                spec("info", "Returns whether all slots are served, and how many nodes there are."),
+                (client, command) -> {
+                    boolean needsOk =
+                            client.isOnClusterPort() && client.description().contains(IOREDIS);
+                    answer(
+                            client,
+                            command,
+                            view -> !view.hasLeader(),
+                            RedisClusterCommands::info,
+                            (shards, reply) -> shards.info(!needsOk, reply));
+                });
         table.add(
                 spec("links", "Returns nothing: RAFT CONFIG and INFO raft show the members."),
                 BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
@@ -151,7 +162,7 @@ final class RedisClusterCommands {
                         .help("Returns whether this node is the master, which means that it leads."),
                 (client, command) -> client.answer(
                         reply -> {
-                            TopologyView view = topology.view();
+                            TopologyView view = topology.viewFor(client);
                             ReplicationRole.of(client, view, isStandalone).write(view.status.appliedIndex(), reply);
                         },
                         command));

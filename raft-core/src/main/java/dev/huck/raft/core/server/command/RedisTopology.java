@@ -8,6 +8,8 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.GroupContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -161,6 +163,15 @@ final class RedisTopology {
     /** @param health null if it is unknown */
     TopologyView view(@Nullable ClusterHealth health) {
         return new TopologyView(health);
+    }
+
+    /**
+     * Returns a view for a client's node, without waiting. With shards, a node that does not lead the default group may be a master,
+     * so it takes the unresponsive members from its last poll.
+     */
+    TopologyView viewFor(GroupChannel client) {
+        GroupContext group = client.context().group();
+        return view(group.isSharded() ? group.health().latest() : null);
     }
 
     static String id(long store) {

@@ -47,6 +47,7 @@ record ReplicationRole(boolean isMaster, List<TopologyNode> replicas, @Nullable 
                     "master",
                     offset,
                     replicas.stream()
+                            .filter(node -> !node.isSilent())
                             .map(node ->
                                     List.of(node.host(), Integer.toString(node.port()), Long.toString(node.applied())))
                             .toList()));

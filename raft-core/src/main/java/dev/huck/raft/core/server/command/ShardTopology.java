@@ -184,9 +184,12 @@ final class ShardTopology {
                 .orElse(null);
     }
 
-    void info(Reply reply) {
+    /** @param requiresFullCoverage whether one unavailable shard makes the state {@code fail} */
+    void info(boolean requiresFullCoverage, Reply reply) {
         Master own = ownMaster();
-        reply.verbatim("cluster_state:" + (assignedSlots - failedSlots == HashSlot.COUNT ? "ok" : "fail")
+        boolean isOk = assignedSlots == HashSlot.COUNT
+                && (requiresFullCoverage ? failedSlots == 0 : failedSlots < HashSlot.COUNT);
+        reply.verbatim("cluster_state:" + (isOk ? "ok" : "fail")
                 + "\r\ncluster_slots_assigned:" + assignedSlots
                 + "\r\ncluster_slots_ok:" + (assignedSlots - failedSlots)
                 + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:" + failedSlots

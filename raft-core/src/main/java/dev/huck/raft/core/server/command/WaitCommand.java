@@ -96,7 +96,7 @@ final class WaitCommand {
     private static long countReplicas(TopologyView look, long index) {
         long voters = look.status.members().stream().filter(MemberInfo::voter).count();
         long applied = look.nodes.stream()
-                .filter(place -> !place.isSelf() && place.applied() >= Math.max(1, index))
+                .filter(place -> !place.isSelf() && !place.isSilent() && place.applied() >= Math.max(1, index))
                 .map(TopologyNode::id)
                 .count();
         return Math.max(voters / 2, applied);

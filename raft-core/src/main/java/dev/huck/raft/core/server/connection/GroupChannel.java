@@ -500,6 +500,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         return connection.isOnClusterPort();
     }
 
+    /** See {@link ClientConnection#description}. */
+    public String description() {
+        return connection.description();
+    }
+
     /** See {@link ClientConnection#clusterPortIndex}. Thread-safe. */
     public int clusterPortIndex() {
         return connection.clusterPortIndex();
