@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.ReplicationCommands;
+import dev.huck.example.clone.command.dump.ShardedReplicationStatus;
 import dev.huck.example.clone.command.memory.GrantedMemory;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.stream.XreadPositions;
@@ -25,6 +26,7 @@ import dev.huck.raft.api.internal.IncrementalSharding;
 import dev.huck.raft.api.internal.MemorySharing;
 import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.api.internal.ShardedScripts;
+import dev.huck.raft.api.internal.ShardedStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * Lets the clone be sharded, and share a node's memory with other groups. Its shared state is its settings, its loaded scripts and its
  * function libraries.
  */
-final class CloneSharding implements Sharding, IncrementalSharding, MemorySharing, ShardedScripts, ResendableBlocking {
+final class CloneSharding
+        implements Sharding, IncrementalSharding, MemorySharing, ShardedScripts, ShardedStatus, ResendableBlocking {
     private static final String SHARED_STATE = "shared-state";
     private static final String SETTINGS_PART = "settings ";
 
@@ -224,6 +227,16 @@ final class CloneSharding implements Sharding, IncrementalSharding, MemorySharin
     @Override
     public @Nullable Result replyOfMaster(Command command, @Nullable String error, int master) {
         return scripts.recentChanges().replyOfMaster(command, error, master);
+    }
+
+    @Override
+    public boolean isStatus(Command command) {
+        return ShardedReplicationStatus.isStatus(command);
+    }
+
+    @Override
+    public Map<String, Result> mergeStatus(Result.Array ofDefaultGroup, List<Result> ofShards) {
+        return ShardedReplicationStatus.merge(ofDefaultGroup, ofShards);
     }
 
     @Override

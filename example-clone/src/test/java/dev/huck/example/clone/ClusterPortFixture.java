@@ -1,5 +1,8 @@
 package dev.huck.example.clone;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Durability;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,21 +26,19 @@ final class ClusterPortFixture implements AutoCloseable {
 
     final TestCluster cluster;
     private final int portsPerNode;
-    private final Duration electionTimeout;
     private final List<Integer> firstPorts = new ArrayList<>();
     private final List<RespTestClient> clients = new ArrayList<>();
 
     /** Starts the nodes, and waits until each shard has three replicas and a leader of its own. */
     ClusterPortFixture(int nodes, int portsPerNode) throws Exception {
-        this(nodes, portsPerNode, Duration.ofSeconds(2));
+        this(nodes, portsPerNode, options -> {});
     }
 
-    /** @param electionTimeout the maximum; after 25 of these, a leader returns to its preferred node */
-    ClusterPortFixture(int nodes, int portsPerNode, Duration electionTimeout) throws Exception {
-        this.electionTimeout = electionTimeout;
+    /** @param more changes the options of each node */
+    ClusterPortFixture(int nodes, int portsPerNode, Consumer<Options.Builder> more) throws Exception {
         this.portsPerNode = portsPerNode;
         cluster = TestCluster.of(nodes, CloneMachine::new)
-                .options(this::configure)
+                .options(options -> more.accept(configure(options)))
                 .start();
         Await.until(
                 "three shards with three replicas",
@@ -51,15 +53,15 @@ final class ClusterPortFixture implements AutoCloseable {
                 () -> IntStream.range(0, SHARDS).map(this::leader).distinct().count() == SHARDS);
     }
 
-    private void configure(Options.Builder options) {
+    private Options.Builder configure(Options.Builder options) {
         int first = Ports.freeRange(portsPerNode);
         firstPorts.add(first);
-        options.shards(SHARDS)
+        return options.shards(SHARDS)
                 .id("n" + (firstPorts.size() - 1))
                 .durability(Durability.LOW)
                 .clusterPorts(first, first + portsPerNode - 1)
                 .electionTimeoutMin(Duration.ofMillis(1500))
-                .electionTimeoutMax(electionTimeout)
+                .electionTimeoutMax(Duration.ofSeconds(2))
                 .leaderPatience(Duration.ofSeconds(20))
                 .requestTimeout(Duration.ofSeconds(20));
     }
@@ -112,6 +114,20 @@ final class ClusterPortFixture implements AutoCloseable {
             }
             return isKnown;
         });
+    }
+
+    /** Sets and lifts a fence through a client's port, and looks at its effect in each shard. */
+    void assertThatFenceCoversAllShards(RespTestClient admin) throws Exception {
+        String[] writes =
+                KEY_OF_SHARD.stream().map(key -> "DEL {" + key + "}none").toArray(String[]::new);
+        RespTestClient client = connectToUsualPort(0);
+        assertEquals("OK", admin.call("REPLICATION", "FENCE", "new:1"));
+        assertEquals("[READONLY, READONLY, READONLY]", pipeline(client, writes));
+        assertTrue(String.valueOf(admin.call("REPLICATION", "STATUS")).contains("moved-to, new:1"));
+        Await.until("INFO shows the fence", () -> String.valueOf(admin.call("INFO", "follow"))
+                .contains("\nfenced:1"));
+        assertEquals("OK", admin.call("REPLICATION", "UNFENCE"));
+        assertEquals("[0, 0, 0]", pipeline(client, writes));
     }
 
     void disconnectAll() throws IOException {

@@ -79,7 +79,8 @@ class RedisClusterComparisonIT {
     void applicationSeesTheSameAsInARedisCluster(@TempDir Path folder) throws Exception {
         RequiredPrograms.requireRedis88();
         try (ReferenceRedisCluster redis = new ReferenceRedisCluster(folder);
-                ClusterPortFixture clone = new ClusterPortFixture(3, SHARDS, ELECTION_TIMEOUT);
+                ClusterPortFixture clone =
+                        new ClusterPortFixture(3, SHARDS, options -> options.electionTimeoutMax(ELECTION_TIMEOUT));
                 ClusterApplication ofRedis = new ClusterApplication(redis.portOfMaster(0));
                 ClusterApplication ofClone = new ClusterApplication(clone.port(0, 0))) {
             theirs = ofRedis;

@@ -115,6 +115,62 @@ class ShardPortsTest {
         assertEquals("[OK, QUEUED, [OK]]", pipeline(client, "MULTI", "SET c 1", "EXEC"));
     }
 
+    @Test
+    void commandsForTheWholeClusterCoverAllShardsAtTheirPortsEvenWithoutAReplica() throws Exception {
+        nodes.assertThatFenceCoversAllShards(nodes.connectToMaster(0));
+        nodes.assertThatFenceCoversAllShards(nodes.connect(3, 1));
+
+        RespTestClient other = nodes.connectToUsualPort(0);
+        assertEquals("[OK, OK]", pipeline(other, "RAFT GROUP USE shard-2", "IMPORT BEGIN run"));
+        assertEquals("[OK]", pipeline(nodes.connectToMaster(0), "IMPORT END"));
+        assertEquals("OK", other.call("SET", "a", 1));
+    }
+
+    @Test
+    void fenceThatOneShardLacksIsNotReported() throws Exception {
+        RespTestClient admin = nodes.connectToUsualPort(0);
+        assertEquals(
+                "[OK, OK, OK, OK]",
+                pipeline(
+                        admin,
+                        "REPLICATION FENCE new:1",
+                        "RAFT GROUP USE shard-2",
+                        "REPLICATION UNFENCE",
+                        "RAFT GROUP USE default"));
+        try {
+            for (RespTestClient client : List.of(admin, nodes.connect(0, 0))) {
+                Object status = client.call("REPLICATION", "STATUS");
+                assertContains(status, "moved-to, , ");
+                assertContains(status, "fence-missing-in, [shard-2]");
+                Object info = client.call("INFO", "follow");
+                assertContains(info, "\nfenced:0");
+                assertContains(info, "partly_fenced:1");
+            }
+        } finally {
+            admin.call("REPLICATION", "UNFENCE");
+        }
+    }
+
+    @Test
+    void commandHasRoutingTipsOnlyAtAClusterPort() throws Exception {
+        Object[] names = {"COMMAND", "INFO", "dbsize", "script|load", "replication|fence", "get"};
+        assertEquals(
+                List.of(
+                        List.of("request_policy:all_shards", "response_policy:agg_sum"),
+                        List.of("request_policy:all_nodes", "response_policy:all_succeeded"),
+                        List.of(),
+                        List.of()),
+                tips(nodes.connect(0, 0).call(names)));
+        assertEquals(
+                Collections.nCopies(4, List.of()),
+                tips(nodes.connectToUsualPort(0).call(names)));
+    }
+
+    private static List<?> tips(Object descriptions) {
+        return ((List<?>) descriptions)
+                .stream().map(each -> ((List<?>) each).get(7)).toList();
+    }
+
     private static long epoch(RespTestClient client) throws IOException {
         return Long.parseLong(
                 client.call("CLUSTER", "INFO").toString().replaceAll("(?s).*cluster_my_epoch:(\\d+).*", "$1"));

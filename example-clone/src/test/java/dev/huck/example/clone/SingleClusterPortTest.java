@@ -18,6 +18,8 @@ class SingleClusterPortTest {
             for (int shard = 0; shard < SHARDS; shard++) {
                 nodes.transfer(shard, shard / 2);
             }
+            nodes.assertThatFenceCoversAllShards(nodes.connect(1, 0));
+            nodes.assertThatFenceCoversAllShards(nodes.connect(2, 0)); // This node leads no shard.
             RespTestClient usual = nodes.connectToUsualPort(0);
             assertEquals("[OK, OK]", pipeline(usual, "MSET a 1 b 2 c 3", "CONFIG SET notify-keyspace-events E$"));
             List<RespTestClient> subscribers = List.of(nodes.connect(0, 0), nodes.connect(1, 0));

@@ -40,7 +40,7 @@ public record CommandTips(RequestPolicy request, ResponsePolicy response, Transa
         CURSOR,
         /** Every copy of the shared state: all shards, even on the cluster port; in a transaction, only its shard. */
         ALL_COPIES,
-        /** Without its optional arguments, the command runs in all shards and in the default group, which replies. */
+        /** Without its optional arguments, the command runs in all shards, from any port, and in the default group, which replies. */
         ALL_GROUPS
     }
 

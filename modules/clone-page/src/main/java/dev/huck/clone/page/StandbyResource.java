@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Tells the status page whether the cluster is a standby or fenced, from {@code INFO follow}. */
 final class StandbyResource implements Resource {
-    private static final Pattern FIELD = Pattern.compile("(?m)^(fenced|standby_lag_ms):(\\d+)");
+    private static final Pattern FIELD = Pattern.compile("(?m)^(fenced|partly_fenced|standby_lag_ms):(\\d+)");
 
     @Override
     public CompletionStage<Response> answer(Request request) {

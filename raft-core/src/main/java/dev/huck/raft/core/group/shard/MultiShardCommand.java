@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandTips.ResponsePolicy;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.internal.ShardedStatus;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -74,13 +76,50 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
         routes.gather(request, groups, tag == null ? parts : part -> tag.wrap(parts.apply(part)), then);
     }
 
-    /** Runs a command such as {@code SAVE} in the default group and the shards, and answers as the default group does. */
+    /** Runs a command such as {@code SAVE} in the default group and the port's shards, and answers as the default group does. */
     void broadcast() {
         routes.gather(
                 request,
                 routes.withHome(routes.covered()),
                 part -> command,
                 replies -> answer(replies, results -> results.get(0)));
+    }
+
+    /** Runs a change of the whole cluster in every group, whichever port the client has, and answers as the default group does. */
+    void sendToAllGroups() {
+        List<GroupRoute> groups = routes.withHome(routes.all());
+        routes.gather(request, groups, part -> command, replies -> {
+            List<Integer> failed = IntStream.range(0, replies.size())
+                    .filter(i -> ReplyCodec.errorOf(replies.get(i).bytes()) != null)
+                    .boxed()
+                    .toList();
+            if (failed.isEmpty() || failed.size() == replies.size()) {
+                answer(replies, results -> results.get(0));
+                return;
+            }
+            request.fail("UNKNOWN the command has taken effect in some groups only, so send it again; it has failed in "
+                    + failed.stream().map(i -> groups.get(i).name()).collect(Collectors.joining(", ")) + ": "
+                    + ReplyCodec.errorOf(replies.get(failed.get(0)).bytes()));
+        });
+    }
+
+    /** Asks every group, and lets the state machine combine their replies. */
+    void readStatus(ShardedStatus status) {
+        routes.gather(request, routes.withHome(routes.all()), part -> command, replies -> {
+            List<Result> results = replies.stream().map(RecordedOutput::decode).toList();
+            if (!(results.get(0) instanceof Result.Array own)) {
+                request.answer(replies.get(0));
+                return;
+            }
+            Map<String, Result> fields = status.mergeStatus(own, results.subList(1, results.size()));
+            request.answer(reply -> {
+                reply.map(fields.size());
+                fields.forEach((name, value) -> {
+                    reply.text(name);
+                    write(value, reply);
+                });
+            });
+        });
     }
 
     private void answer(List<RecordedOutput> replies, Function<List<Result>, Result> merge) {

@@ -15,6 +15,7 @@ import dev.huck.raft.api.internal.MemorySharing;
 import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.api.internal.ShardedScripts;
 import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
+import dev.huck.raft.api.internal.ShardedStatus;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -176,7 +177,9 @@ public final class ShardRouter {
         Command command = resolved.command();
         CommandTips tips = tipsOf(spec, command);
         if (tips.request() == RequestPolicy.ALL_GROUPS) {
-            new MultiShardCommand(routes, request, command, false).broadcast();
+            new MultiShardCommand(routes, request, command, false).sendToAllGroups();
+        } else if (sharding() instanceof ShardedStatus status && status.isStatus(command)) {
+            new MultiShardCommand(routes, request, command, false).readStatus(status);
         } else if (sharding().isShared(command)) {
             changeSharedState(request, command);
         } else if (tips.transaction() == TransactionRole.BEGIN) {
@@ -401,28 +404,42 @@ public final class ShardRouter {
 
     /** A shard that can't be reached is left out, because operators need {@code INFO} most during an outage. */
     private void info(RoutedCommand request, Command command) {
-        List<GroupRoute> groups = routes.withHome(ShardedInfo.needsShards(command) ? routes.covered() : List.of());
+        List<Integer> covered = ShardedInfo.needsShards(command) ? routes.covered() : List.of();
+        List<GroupRoute> groups = routes.withHome(covered);
         boolean hasMemoryLimit = sharding() instanceof MemorySharing
                 && !home.machine().settings().getOrDefault("maxmemory", "0").equals("0");
         routes.gather(request, groups, part -> command, replies -> {
-            List<Result> texts = replies.stream().map(RecordedOutput::decode).toList();
-            if (texts.get(0).isError()) {
+            Result own = replies.get(0).decode();
+            if (own.isError()) {
                 request.answer(replies.get(0));
                 return;
             }
-            List<String> shards = texts.stream()
-                    .skip(1)
-                    .filter(text -> !text.isError())
-                    .map(Result::asString)
-                    .toList();
-            ShardedInfo info = new ShardedInfo(texts.get(0).asString());
+            List<String> shards = textsOf(replies.subList(1, replies.size()));
+            ShardedInfo info = new ShardedInfo(own.asString());
             info.addShards(shards);
             if (hasMemoryLimit) {
                 info.setUsedMemory(context.locator().shardBytes());
             }
             info.setShardCounts(routes.count(), groups.size() - 1 - shards.size());
-            request.answer(reply -> reply.verbatim(info.text()));
+            // A fence belongs to the whole cluster, so a cluster port has the other shards confirm it too.
+            List<Integer> others = info.hasFence()
+                    ? routes.all().stream()
+                            .filter(shard -> !covered.contains(shard))
+                            .toList()
+                    : List.of();
+            routes.gather(request, routes.routes(others), part -> ShardedInfo.FENCE_QUERY, more -> {
+                info.setFence(textsOf(more), routes.count() + 1);
+                request.answer(reply -> reply.verbatim(info.text()));
+            });
         });
+    }
+
+    private static List<String> textsOf(List<RecordedOutput> replies) {
+        return replies.stream()
+                .map(RecordedOutput::decode)
+                .filter(text -> !text.isError())
+                .map(Result::asString)
+                .toList();
     }
 
     /**

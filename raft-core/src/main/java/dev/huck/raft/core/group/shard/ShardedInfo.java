@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
 
 /** Adds the figures of the shards to the default group's reply to {@code INFO}. */
 final class ShardedInfo {
+    static final Command FENCE_QUERY = Command.of("info", "follow");
+
     /** The sections with figures of the shards. */
     private static final Set<String> SECTIONS = Set.of(
             "all",
@@ -46,12 +48,14 @@ final class ShardedInfo {
             "tracking_total_items");
 
     /** The fields of which the greatest value counts. */
-    private static final Set<String> MAXIMA = Set.of("standby_lag_ms", "fenced", "async_loading");
+    private static final Set<String> MAXIMA = Set.of("standby_lag_ms", "async_loading");
 
     private final Map<String, Map<String, String>> sections;
+    private long fencedGroups;
 
     ShardedInfo(String home) {
         sections = parse(home);
+        countFences(List.of(home));
     }
 
     /** Whether the command asks for figures of the shards. */
@@ -76,6 +80,7 @@ final class ShardedInfo {
     }
 
     void addShards(List<String> replies) {
+        countFences(replies);
         for (String reply : replies) {
             parse(reply)
                     .forEach((title, fields) -> fields.forEach((name, value) -> {
@@ -99,6 +104,29 @@ final class ShardedInfo {
                             own.putIfAbsent(name, value);
                         }
                     }));
+        }
+    }
+
+    private void countFences(List<String> replies) {
+        fencedGroups +=
+                replies.stream().filter(reply -> reply.contains("\nfenced:1\r")).count();
+    }
+
+    /** Whether any group so far has reported a fence. */
+    boolean hasFence() {
+        return fencedGroups > 0;
+    }
+
+    /**
+     * Reports a fence only if all groups have confirmed it.
+     *
+     * @param others the replies to {@link #FENCE_QUERY} of the shards that were not added
+     */
+    void setFence(List<String> others, int groups) {
+        countFences(others);
+        if (hasFence() && fencedGroups < groups) {
+            set("Follow", "fenced", "0");
+            set("Follow", "partly_fenced", "1");
         }
     }
 
