@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a node whose heap fills up refuses commands that need more memory, before the heap is exhausted. */
@@ -60,6 +61,36 @@ class HeapMonitorTest {
         }
     }
 
+    /** Holds a part of the live bytes as reclaimable memory. */
+    private final class CachingMachine implements Machine {
+        private long cached;
+
+        @Override
+        public void command(Applier applier, Command command) {}
+
+        @Override
+        public Snapshot snapshot() {
+            return Snapshot.disabled();
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+
+        @Override
+        public long reclaimableBytes() {
+            return cached;
+        }
+
+        @Override
+        public void reclaimMemory() {
+            heap.alive -= cached;
+            heap.garbage += cached;
+            cached = 0;
+        }
+    }
+
+    private final CachingMachine cache = new CachingMachine();
+    private final Supplier<Machine> group = () -> cache;
     private final FakeHeap heap = new FakeHeap();
     private final ManualEventThread thread = new ManualEventThread();
     private final HeapMonitor watch = new HeapMonitor(heap, thread, this::now);
@@ -91,6 +122,46 @@ class HeapMonitorTest {
     void liveDataMakesTheHeapCountAsFull() {
         heap.alive = 76;
         assertTrue(isFull());
+    }
+
+    @Test
+    void reclaimableMemoryIsFreedOnlyIfTheHeapWouldCountAsFull() {
+        watch.add(group);
+        cache.cached = 20;
+        heap.alive = 60;
+        heap.garbage = 30;
+        assertFalse(isFull());
+        assertEquals(20, cache.cached);
+        heap.alive = 81;
+        assertFalse(isFull());
+        assertEquals(0, cache.cached);
+    }
+
+    @Test
+    void fullHeapKeepsReclaimableMemoryWhileThereIsRoom() {
+        watch.add(group);
+        heap.alive = 76;
+        assertTrue(isFull());
+        cache.cached = 3;
+        for (int alive : new int[] {79, 85}) {
+            heap.alive = alive;
+            applied++;
+            thread.advanceTime(SECOND + 1);
+            assertTrue(isFull());
+            assertEquals(alive == 79 ? 3 : 0, cache.cached);
+        }
+    }
+
+    @Test
+    void reclaimableMemoryIsFreedBeforeAConcurrentCollectionRefusesWrites() {
+        watch.add(group);
+        heap.isConcurrent = true;
+        cache.cached = 20;
+        heap.alive = 80;
+        assertFalse(watch.isFull(applied));
+        heap.garbage = 10;
+        assertFalse(watch.isFull(applied));
+        assertEquals(0, cache.cached);
     }
 
     @Test
