@@ -128,15 +128,15 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         eviction = new KeyEvictor(database);
         scripts = new ScriptCommands(database, readyKeys, eviction, readOnly);
         transactions = new TransactionCommands(database, readyKeys, eviction, scripts, readOnly);
-        imports = new RedisImportCommands(database, readyKeys, scripts, readOnly);
-        readOnly.setImportCheck(imports::isActive);
         stream = new ReplicationStream(database);
+        imports = new RedisImportCommands(database, readyKeys, scripts, readOnly, stream);
+        readOnly.setImportCheck(imports::isActive);
         replication = new ReplicationCommands(database, stream, imports, readOnly);
         exports = new RdbSyncCommand(database, scripts, stream);
         shardCheck = new ShardCheckCommands(database);
         redelivery = new PopRedelivery(database);
         memory = new GrantedMemory(database, eviction, heap);
-        sharding = new CloneSharding(database, scripts, memory);
+        sharding = new CloneSharding(database, scripts, memory, imports);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth);
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
@@ -224,6 +224,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         Database.CapturedDatabases image = database.capture();
         ScriptCommands.CapturedScripts known = scripts.capture();
         RedisImportProgress progress = imports.capture();
+        Snapshot copy = imports.captureCopy();
         PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
         RecentScanCursors cursors = scanCursors.capture();
         Snapshot followed = replication.capture();
@@ -235,7 +236,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
                 boolean hasCursors = !cursors.isEmpty() || followed != null;
                 boolean hasPopsOrCursors = !unconfirmed.isEmpty() || hasCursors;
                 known.write(out, progress.isActive() || hasPopsOrCursors);
-                progress.write(out, hasPopsOrCursors);
+                progress.write(out, copy, hasPopsOrCursors);
                 unconfirmed.write(out, hasCursors);
                 cursors.write(out, followed != null);
                 if (followed != null) {
@@ -247,6 +248,9 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
             @Override
             public void discard() {
                 image.release();
+                if (copy != null) {
+                    copy.discard();
+                }
             }
         };
     }
@@ -349,12 +353,18 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         Map<String, Map<String, String>> sections =
                 InfoSections.of(database, eviction, scripts, redelivery, savedChanges);
         sections.put("Follow", replication.info());
+        InfoSections.addStandby(sections, imports.copy());
         return sections;
     }
 
     @Override
+    public Optional<String> notReadyReason() {
+        return imports.copy().notReadyReason();
+    }
+
+    @Override
     public List<Metric> measurements() {
-        return KeyspaceMetrics.of(database, imports.lagMillis());
+        return KeyspaceMetrics.of(database, imports);
     }
 
     @Override
@@ -387,9 +397,10 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         CommandEffects effects = new CommandEffects(database, scripts);
         CommandTable.Builder table = CommandTable.builder().around(handler -> {
             WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
-            return stream.around(
-                    database.crossSlotCheck().around(readOnly.around(eviction.around(growth.around(notifying)))));
+            return stream.around(database.crossSlotCheck()
+                    .around(imports.copy().around(readOnly.around(eviction.around(growth.around(notifying))))));
         });
+        table.aroundReads(imports.copy()::aroundRead);
         new DatabaseCommands(database, readyKeys).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);

@@ -56,9 +56,11 @@ final class CloneSharding
     private final Database database;
     private final GrantedMemory memory;
     private final ScriptCommands scripts;
+    private final RedisImportCommands imports;
     private final CommandTable builtIns;
 
-    CloneSharding(Database database, ScriptCommands scripts, GrantedMemory memory) {
+    CloneSharding(Database database, ScriptCommands scripts, GrantedMemory memory, RedisImportCommands imports) {
+        this.imports = imports;
         this.memory = memory;
         this.database = database;
         this.scripts = scripts;
@@ -108,7 +110,7 @@ final class CloneSharding
     @Override
     public boolean changesSharedState(Command command) {
         if (command.name().equals("import")) {
-            return RedisImportCommands.mayChangeData(command);
+            return imports.mayChangeData(command);
         } else if (ReplicationCommands.includes(command)) {
             return false;
         }

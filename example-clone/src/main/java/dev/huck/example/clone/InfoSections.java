@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import dev.huck.example.clone.command.blocking.PopRedelivery;
+import dev.huck.example.clone.command.dump.StandbyCopy;
 import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.store.Database;
@@ -9,6 +10,7 @@ import dev.huck.example.clone.store.ReplicatedSettings;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** Builds the sections of the {@code INFO} reply that the clone's state machine contributes. */
 final class InfoSections {
@@ -26,7 +28,7 @@ final class InfoSections {
         memory.putAll(scripts.info());
         sections.put("Memory", memory);
         long unsaved = database.countChanges() - savedChanges;
-        sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(unsaved)));
+        sections.put("Persistence", new LinkedHashMap<>(Map.of("rdb_changes_since_last_save", Long.toString(unsaved))));
         Map<String, String> stats = new LinkedHashMap<>();
         stats.put("expired_keys", Long.toString(database.countExpired()));
         stats.put("expired_subkeys", Long.toString(database.countExpiredFields()));
@@ -35,6 +37,19 @@ final class InfoSections {
         sections.put("Stats", stats);
         sections.put("Keyspace", keyspace(database));
         return sections;
+    }
+
+    /** Adds a standby's fields. As in Redis, {@code async_loading} means that the old data is served meanwhile. */
+    static void addStandby(Map<String, Map<String, String>> sections, StandbyCopy copy) {
+        Map<String, String> persistence = Objects.requireNonNull(sections.get("Persistence"));
+        if (copy.state() == StandbyCopy.State.LOADING) {
+            persistence.put("loading", "1");
+            persistence.put("standby_loading", "1");
+        }
+        persistence.put("async_loading", copy.state().isHidden() ? "1" : "0");
+        if (!copy.source().isEmpty()) {
+            Objects.requireNonNull(sections.get("Follow")).put("standby_source", copy.source());
+        }
     }
 
     /**

@@ -1,18 +1,18 @@
 package dev.huck.example.clone;
 
+import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.raft.api.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /** Builds the metrics that the clone's state machine contributes to {@code /metrics}. */
 final class KeyspaceMetrics {
     private KeyspaceMetrics() {}
 
-    static List<Metric> of(Database database, OptionalLong standbyLagMillis) {
+    static List<Metric> of(Database database, RedisImportCommands imports) {
         List<Metric.Sample> keys = new ArrayList<>();
         for (int number = 0; number < Database.COUNT; number++) {
             DatabaseContents contents = database.contents(number);
@@ -25,10 +25,17 @@ final class KeyspaceMetrics {
                 new Metric("huck_keys", Metric.Type.GAUGE, "Keys, by database.", keys),
                 Metric.gauge("huck_data_bytes", "The size of the data, as maxmemory counts it.", (double)
                         database.estimatedBytes())));
-        standbyLagMillis.ifPresent(lag -> metrics.add(Metric.gauge(
-                "huck_standby_lag_seconds",
-                "The age of the moment up to which this cluster has all writes of the followed cluster.",
-                lag / 1e3)));
+        imports.lagMillis()
+                .ifPresent(lag -> metrics.add(Metric.gauge(
+                        "huck_standby_lag_seconds",
+                        "The age of the moment up to which this cluster has all writes of the followed cluster.",
+                        lag / 1e3)));
+        if (imports.isActive()) {
+            metrics.add(Metric.gauge(
+                    "huck_standby_loading",
+                    "Whether this standby has no whole copy, and answers LOADING.",
+                    imports.copy().notReadyReason().isPresent() ? 1 : 0));
+        }
         return metrics;
     }
 }

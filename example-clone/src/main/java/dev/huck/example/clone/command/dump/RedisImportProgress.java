@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record RedisImportProgress(String run, long step, String note, String failure, @Nullable StepFragment last) {
     static final RedisImportProgress NONE = new RedisImportProgress("", 0, "", "", null);
+
+    /** In a snapshot, takes the place of the step's number, which then follows a {@link StandbyCopy}. */
+    private static final long HAS_COPY = -1;
 
     /**
      * A fragment of an import step, linked to the previous fragment. The class is not a record, because the generated
@@ -58,6 +62,10 @@ public record RedisImportProgress(String run, long step, String note, String fai
         return new RedisImportProgress(other, step, note, failure, null);
     }
 
+    RedisImportProgress withoutNote() {
+        return new RedisImportProgress(run, step, "", failure, last);
+    }
+
     RedisImportProgress withFragment(byte[] piece, boolean isFirst) {
         return new RedisImportProgress(run, step, note, failure, new StepFragment(isFirst ? null : last, piece));
     }
@@ -86,10 +94,16 @@ public record RedisImportProgress(String run, long step, String note, String fai
     /**
      * Writes the snapshot section that follows the scripts. The section is omitted unless an import is in progress or
      * another section follows.
+     *
+     * @param copy the captured {@link StandbyCopy}; null for none
      */
-    public void write(DataOutput out, boolean hasLaterSection) throws IOException {
+    public void write(DataOutput out, @Nullable Snapshot copy, boolean hasLaterSection) throws IOException {
         if (isActive() || hasLaterSection) {
             out.writeUTF(run);
+            if (copy != null) {
+                out.writeLong(HAS_COPY);
+                copy.writeTo(out);
+            }
             out.writeLong(step);
             out.writeUTF(note);
             out.writeUTF(failure);
@@ -98,14 +112,19 @@ public record RedisImportProgress(String run, long step, String note, String fai
         }
     }
 
-    static RedisImportProgress read(DataInput in) throws IOException {
+    static RedisImportProgress read(DataInput in, StandbyCopy copy) throws IOException {
         String run;
         try {
             run = in.readUTF();
         } catch (EOFException e) {
             return NONE;
         }
-        RedisImportProgress progress = new RedisImportProgress(run, in.readLong(), in.readUTF(), in.readUTF(), null);
+        long step = in.readLong();
+        if (step == HAS_COPY) {
+            copy.restore(in);
+            step = in.readLong();
+        }
+        RedisImportProgress progress = new RedisImportProgress(run, step, in.readUTF(), in.readUTF(), null);
         for (int left = in.readInt(); left > 0; ) {
             byte[] piece = new byte[Math.min(left, 1 << 20)];
             in.readFully(piece);

@@ -33,8 +33,10 @@ final class RedisImportStepRunner {
     private final Database database;
     private final ReadyKeys readyKeys;
     private final CommandTable common;
+    private final StandbyCopy copy;
 
-    RedisImportStepRunner(Database database, ReadyKeys readyKeys) {
+    RedisImportStepRunner(Database database, ReadyKeys readyKeys, StandbyCopy copy) {
+        this.copy = copy;
         this.database = database;
         this.readyKeys = readyKeys;
         common = TransactionBuiltins.table(database);
@@ -49,13 +51,23 @@ final class RedisImportStepRunner {
      */
     @Nullable
     String run(WriteContext context, byte[] encoded, CommandTable commands) throws IOException {
-        List<Command> parts = decode(context, encoded, commands);
-        WriteContext nonExpiring = new NonExpiringContext(context);
+        check(context, encoded, commands);
+        boolean isHidden = copy.state().isHidden();
+        WriteContext nonExpiring = new NonExpiringContext(context, isHidden);
         int selected = database.selected();
         boolean inTransaction = readyKeys.inTransaction();
         readyKeys.inTransaction(true);
+        if (isHidden) {
+            copy.useHidden(true);
+        }
         try {
-            for (Command part : parts) {
+            // The commands are decoded again, because a list of very many could take several times their length.
+            for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
+                Command part = Command.decode(in);
+                if (isRecord(context, part)) {
+                    record(part);
+                    continue;
+                }
                 String error = isSlotFlush(context, part)
                         ? flushSlots(nonExpiring, part, commands)
                         : run(nonExpiring, part, tableOf(part, commands));
@@ -69,6 +81,9 @@ final class RedisImportStepRunner {
         } finally {
             readyKeys.inTransaction(inTransaction);
             database.select(selected);
+            if (isHidden) {
+                copy.useHidden(false);
+            }
         }
     }
 
@@ -79,6 +94,23 @@ final class RedisImportStepRunner {
             return reply.error();
         } catch (CommandException e) {
             return String.valueOf(e.getMessage());
+        }
+    }
+
+    private static boolean isRecord(WriteContext context, Command part) {
+        return (part.name().equals(RedisImportCommands.RECORD_SOURCE)
+                        || part.name().equals(RedisImportCommands.RECORD_WARNING))
+                && part.count() == 1
+                && part.length(0) <= RedisImportCommands.MAX_NOTE_BYTES
+                && !CommandVersionGate.isBeforeRedis8(context);
+    }
+
+    private void record(Command part) {
+        String text = part.string(0).replaceAll("\\p{Cc}", "?");
+        if (part.name().equals(RedisImportCommands.RECORD_SOURCE)) {
+            copy.setSource(text);
+        } else {
+            copy.setWarning(text);
         }
     }
 
@@ -111,8 +143,7 @@ final class RedisImportStepRunner {
         return common.contains(part.name()) ? common : commands;
     }
 
-    private List<Command> decode(WriteContext context, byte[] encoded, CommandTable commands) {
-        List<Command> parts = new ArrayList<>();
+    private void check(WriteContext context, byte[] encoded, CommandTable commands) {
         for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
             Command part;
             try {
@@ -123,6 +154,7 @@ final class RedisImportStepRunner {
             CommandSpec spec = tableOf(part, commands).spec(part);
             boolean isTooNew = CommandVersionGate.lacksCommand(context, part);
             if (!isSlotFlush(context, part)
+                    && !isRecord(context, part)
                     && (spec == null
                             || isTooNew
                             || spec.flags().contains("admin")
@@ -130,9 +162,7 @@ final class RedisImportStepRunner {
                 throw new CommandException(
                         "ERR the source has sent '" + printable(part.name()) + "', which Huck lacks");
             }
-            parts.add(part);
         }
-        return parts;
     }
 
     private static String printable(String text) {
@@ -142,8 +172,15 @@ final class RedisImportStepRunner {
     /**
      * A write context in which no key has expired. The key existed when the source server ran the command, however long
      * ago, and the source sends its own delete when a key expires.
+     *
+     * @param isHidden whether the write goes into hidden databases, of which no blocked client or subscriber may hear
      */
-    record NonExpiringContext(WriteContext write) implements WriteContext, ReadOnlyMode.ImportContext {
+    record NonExpiringContext(WriteContext write, boolean isHidden)
+            implements WriteContext, ReadOnlyMode.ImportContext {
+        NonExpiringContext(WriteContext write) {
+            this(write, false);
+        }
+
         @Override
         public boolean isPast(long nanos) {
             return false;
@@ -181,22 +218,32 @@ final class RedisImportStepRunner {
 
         @Override
         public void signal(byte[] topic) {
-            write.signal(topic);
+            if (!isHidden) {
+                write.signal(topic);
+            }
         }
 
         @Override
         public void signalAll(byte[] topic) {
-            write.signalAll(topic);
+            if (!isHidden) {
+                write.signalAll(topic);
+            }
         }
 
         @Override
         public void publish(byte[] channel, byte[] message) {
-            write.publish(channel, message);
+            if (!isHidden) {
+                write.publish(channel, message);
+            }
         }
 
         @Override
         public void publishToShard(byte[] channel, byte[] message, Reply reply) {
-            write.publishToShard(channel, message, reply);
+            if (isHidden) {
+                reply.integer(0);
+            } else {
+                write.publishToShard(channel, message, reply);
+            }
         }
     }
 }
