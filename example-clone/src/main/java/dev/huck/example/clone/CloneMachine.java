@@ -53,6 +53,7 @@ import dev.huck.example.clone.command.string.StringCommands;
 import dev.huck.example.clone.command.string.SubstringCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
+import dev.huck.example.clone.command.transaction.ClientTransaction;
 import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
 import dev.huck.example.clone.command.zset.SortedSetAlgebraCommands;
@@ -79,6 +80,7 @@ import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.internal.DatabaseUseListener;
 import dev.huck.raft.api.internal.LoggedRefusals;
 import dev.huck.raft.api.internal.ReadPrefetcher;
 import java.io.DataInput;
@@ -91,7 +93,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErrors {
+public final class CloneMachine implements Machine, DatabaseUseListener, ReadPrefetcher, UnescapedErrors {
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
@@ -133,10 +135,10 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         readOnly.setImportCheck(imports::isActive);
         replication = new ReplicationCommands(database, stream, imports, readOnly);
         exports = new RdbSyncCommand(database, scripts, stream);
-        shardCheck = new ShardCheckCommands(database);
         redelivery = new PopRedelivery(database);
         memory = new GrantedMemory(database, eviction, heap);
         sharding = new CloneSharding(database, scripts, memory, imports);
+        shardCheck = new ShardCheckCommands(database, sharding::isShared, ClientTransaction::firstWatchedKey);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth);
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
@@ -190,7 +192,7 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
         }
         if (!transactions.route(applier, command)
                 && !XreadCommand.route(applier, command)
-                && !ScriptCommands.attachUser(applier, command)
+                && !ScriptCommands.attachCaller(applier, command)
                 && !imports.route(applier, command)
                 && !exports.route(applier, command)
                 && !replication.route(applier, command)
@@ -207,6 +209,11 @@ public final class CloneMachine implements Machine, ReadPrefetcher, UnescapedErr
     @Override
     public void refused(Caller caller) {
         TransactionCommands.onCommandRefused(caller);
+    }
+
+    @Override
+    public void onDatabaseUsed(Caller caller, int number, String command) {
+        shardCheck.onDatabaseUsed(caller, number, command);
     }
 
     @Override

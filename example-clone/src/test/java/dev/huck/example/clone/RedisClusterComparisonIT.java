@@ -85,8 +85,10 @@ class RedisClusterComparisonIT {
                 ClusterApplication ofClone = new ClusterApplication(clone.port(0, 0))) {
             theirs = ofRedis;
             ours = ofClone;
+            compareRoutingTips();
             for (int round = 0; round < ROUNDS && differences.isEmpty(); round++) {
                 runRound();
+                compareScriptsThatUseTheWholeShard();
                 int shard = round % SHARDS;
                 redis.failOver(shard);
                 clone.transfer(shard, (clone.leader(shard) + 1 + random.nextInt(2)) % 3);
@@ -275,6 +277,41 @@ class RedisClusterComparisonIT {
                         Command.of("EVALSHA", sha, 1, key),
                         Command.of("EXEC")),
                 shard);
+    }
+
+    /** The keys {@code b} and {@code f} have different slots of shard 0. */
+    private void compareScriptsThatUseTheWholeShard() {
+        for (String shebang : List.of("", "#!lua\n", "#!lua flags=allow-cross-slot-keys\n")) {
+            for (String body : List.of(
+                    "return type(redis.pcall('incr', 'f'))",
+                    "return type(redis.pcall('incr', 'a'))",
+                    "return #redis.call('keys', '*') - redis.call('dbsize')")) {
+                compareInSlot(0, Command.of("EVAL", shebang + body, 1, "b"));
+            }
+        }
+    }
+
+    private void compareRoutingTips() {
+        for (String name : List.of(
+                "get",
+                "mget",
+                "del",
+                "keys",
+                "scan",
+                "dbsize",
+                "flushall",
+                "randomkey",
+                "ping",
+                "script|exists",
+                "script|load",
+                "function|load",
+                "config|set",
+                "wait")) {
+            compare("tips of " + name, application -> application.ask(0, Command.of("COMMAND", "INFO", name)).stream()
+                    .filter(word -> word.contains("_policy:"))
+                    .sorted()
+                    .toList());
+        }
     }
 
     private void compareMessage(int shard) {

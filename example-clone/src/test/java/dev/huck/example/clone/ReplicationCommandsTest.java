@@ -17,6 +17,9 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code PSYNC}, the fence and {@code SHARDCHECK} on one node. */
 @Tag("ci")
@@ -101,6 +104,36 @@ class ReplicationCommandsTest {
                 send("INCR key", "EVAL return(redis.call('incr','key')) 0", "FLUSHALL", "FUNCTION FLUSH", "GET key"));
         assertEquals("[OK, READONLY, QUEUED, EXECABORT]", send("MULTI", "INCR key", "GET key", "EXEC"));
         assertEquals("[OK, OK, QUEUED, [2]]", send("REPLICATION UNFENCE", "MULTI", "INCR key", "EXEC"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            SELECT 1                            | database 1: is used, as by SELECT
+            MULTI,SELECT 1,GET a,SELECT 0,EXEC  | SELECT: ERR SELECT is not allowed
+            MULTI,SCRIPT LOAD return(1),EXEC    | SCRIPT LOAD in a transaction
+            MULTI,FUNCTION FLUSH,EXEC           | FUNCTION FLUSH in a transaction
+            WATCH a,WATCH b,UNWATCH             | WATCH: keys in several slots, such as 'a' and 'b'
+            """)
+    void shardCheckFindsWhatLeavesNoKeysAcrossSlotsInTheLog(String lines, String finding) throws Exception {
+        send("SHARDCHECK START");
+        send("SELECT 0", "SCRIPT LOAD return(1)", "WATCH {a}1", "WATCH {a}2", "GET b", "MULTI", "SELECT 0", "EXEC");
+        send(lines.split(",", -1));
+        Await.until(finding, () -> send("SHARDCHECK REPORT").contains(finding));
+        assertTrue(send("SHARDCHECK REPORT").contains("findings: 1;"), send("SHARDCHECK REPORT"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUBLISH channel message", "DBSIZE"})
+    void shardCheckFindsAClientThatHasSelectedItsDatabaseBeforeTheStart(String line) throws Exception {
+        try (RespTestClient early = new RespTestClient(port())) {
+            early.call("SELECT", 2);
+            send("SHARDCHECK START");
+            ClusterPortFixture.pipeline(early, line);
+        }
+        Await.until("the finding", () -> send("SHARDCHECK REPORT").contains("database 2: is used"));
     }
 
     @Test

@@ -166,6 +166,42 @@ class ShardPortsTest {
                 tips(nodes.connectToUsualPort(0).call(names)));
     }
 
+    /** The keys {@code b} and {@code f} have different slots of shard 0. */
+    @Test
+    void scriptUsesItsWholeShardOnlyAtThatShardsPort() throws Exception {
+        RespTestClient usual = nodes.connectToUsualPort(0);
+        assertEquals(
+                "[OK, OK]",
+                pipeline(usual, "MSET a 1 b 2 f 3", "ACL SETUSER limited on nopass +@all -config -dbsize ~*"));
+        String keys = "return(redis.call('keys','*'))";
+        String other = "return(redis.call('get','f'))";
+        assertEquals("[ERR, ERR]", pipeline(usual, "EVAL " + keys + " 1 b", "EVAL " + other + " 1 b"));
+
+        RespTestClient master = nodes.connectToMaster(0);
+        for (String user : List.of("default", "limited")) {
+            assertEquals("OK", master.call("AUTH", user, "any"));
+            assertEquals(
+                    "[[b, f], [b, f], 3, ERR, OK, QUEUED, [[0, [b, f]]]]",
+                    pipeline(
+                            master,
+                            "EVAL " + keys + " 0",
+                            "EVAL_RO " + keys + " 1 b",
+                            "EVAL " + other + " 1 b",
+                            "EVAL return(redis.call('get','a')) 1 b",
+                            "MULTI",
+                            "EVAL return(redis.call('scan',0)) 0",
+                            "EXEC"));
+        }
+        assertContains(master.call("EVAL", "return redis.call('dbsize')", 0), "no permissions");
+        assertEquals(List.of("b", "f"), master.call("EVAL", "#!lua\n" + keys, 1, "b"));
+        assertContains(master.call("EVAL", "#!lua\n" + other, 1, "b"), "non local key");
+        assertEquals("3", master.call("EVAL", "#!lua flags=allow-cross-slot-keys\n" + other, 1, "b"));
+
+        Object session = master.call("RAFT", "SESSION", "OPEN");
+        String increment = "RAFT SESSION DO " + session + " 1 1 EVAL return(redis.call('incr','b')) 1 b";
+        assertEquals("[3, 3]", pipeline(nodes.connectToMaster(0), increment, increment));
+    }
+
     private static List<?> tips(Object descriptions) {
         return ((List<?>) descriptions)
                 .stream().map(each -> ((List<?>) each).get(7)).toList();

@@ -30,8 +30,15 @@ final class SyntaxVersions {
             "xackdel",
             "xdelex");
 
-    private static final Set<String> REDIS_8_COMMANDS =
-            Set.of("digest", "increx", "replication-getack", "xcfgset", "xidmprecord", "xnack");
+    private static final Set<String> REDIS_8_COMMANDS = Set.of(
+            "digest",
+            "increx",
+            "lean-script-in-shard",
+            "script-in-shard",
+            "replication-getack",
+            "xcfgset",
+            "xidmprecord",
+            "xnack");
 
     private static final Set<String> COMPARISONS = Set.of("ifeq", "ifne", "ifdeq", "ifdne");
     private static final Set<String> DIGEST_COMPARISONS = Set.of("ifdeq", "ifdne");

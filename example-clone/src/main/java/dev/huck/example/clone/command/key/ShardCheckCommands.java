@@ -20,9 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * {@code SHARDCHECK}, which tells what would fail if the data were in shards. Only a client's node sees its reads, so that node checks each
@@ -38,9 +41,15 @@ public final class ShardCheckCommands {
 
     private final Database database;
     private final CrossSlotCheck check;
+    private final Predicate<Command> isShared;
+    private final Function<Caller, Optional<byte[]>> firstWatchedKey;
     private final Map<String, Long> proposedAt = new ConcurrentHashMap<>();
 
-    public ShardCheckCommands(Database database) {
+    /** @param isShared tells the commands that change the state which all shards share */
+    public ShardCheckCommands(
+            Database database, Predicate<Command> isShared, Function<Caller, Optional<byte[]>> firstWatchedKey) {
+        this.firstWatchedKey = firstWatchedKey;
+        this.isShared = isShared;
         this.database = database;
         this.check = database.crossSlotCheck();
     }
@@ -90,23 +99,49 @@ public final class ShardCheckCommands {
         if (command.name().equals(NAME)) {
             CommandVersionGate.checkReplicationBeforeProposal(caller);
         }
-        CommandSpec spec = check.capture().isOn() && caller != Caller.NONE ? commands.spec(command) : null;
-        if (spec == null || spec.flags().contains("internal") || spec.flags().contains("admin")) {
+        if (!check.capture().isOn() || caller == Caller.NONE) {
             return;
         }
         String name = command.name().toUpperCase(Locale.ROOT);
-        String example = new CrossSlotCheck.Keys().add(spec, command).example();
-        if (caller.database() != 0 && !spec.keySpecs().isEmpty()) {
-            propose(caller, "database " + caller.database(), "is used, as by " + name);
+        CommandSpec spec = commands.spec(command);
+        if (command.name().equals("select")) { // The state machine sees this command only in a transaction.
+            checkRules(caller, name, command);
+        }
+        if (spec == null || spec.flags().contains("internal") || spec.flags().contains("admin")) {
+            return;
+        }
+        CrossSlotCheck.Keys keys = new CrossSlotCheck.Keys();
+        if (command.name().equals("watch")) {
+            firstWatchedKey.apply(caller).ifPresent(keys::add);
+        }
+        String example = keys.add(spec, command).example();
+        if (caller.database() != 0) {
+            onDatabaseUsed(caller, caller.database(), command.name());
+        } else if (caller.attachment() instanceof Caller.Transaction transaction
+                && transaction.queuedCommands() >= 0
+                && isShared.test(command)) {
+            String subcommand = spec.name().replace('|', ' ').toUpperCase(Locale.ROOT);
+            propose(caller, subcommand + " in a transaction", "concerns all shards");
         } else if (example != null) {
             boolean isSplit = commands.tips(command.name()).request() == CommandTips.RequestPolicy.MULTI_SHARD;
             propose(caller, name + (isSplit ? ", only at a cluster port" : ""), example);
         } else if (spec.arity().accepts(command.count())) {
-            try {
-                ShardRules.check(command);
-            } catch (CommandException refusal) {
-                propose(caller, name, String.valueOf(refusal.getMessage()));
-            }
+            checkRules(caller, name, command);
+        }
+    }
+
+    private void checkRules(Caller caller, String name, Command command) {
+        try {
+            ShardRules.check(command);
+        } catch (CommandException refusal) {
+            propose(caller, name, String.valueOf(refusal.getMessage()));
+        }
+    }
+
+    /** Called by any thread for a command of a client in a database other than 0. */
+    public void onDatabaseUsed(Caller caller, int number, String command) {
+        if (check.capture().isOn()) {
+            propose(caller, "database " + number, "is used, as by " + command.toUpperCase(Locale.ROOT));
         }
     }
 

@@ -32,7 +32,7 @@ public final class ScriptAcl {
      * Returns the {@code script-as} command to log instead of a restricted user's script, or null if the client's
      * command needs no wrapper.
      */
-    public static @Nullable Command wrapWithUser(Caller caller, Command command) {
+    static @Nullable Command wrapWithUser(Caller caller, Command command) {
         String user = EvalVariant.includes(command) ? caller.limitedUser() : null;
         if (user == null) {
             return null;

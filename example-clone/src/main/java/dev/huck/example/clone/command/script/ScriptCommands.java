@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.script.EvalVariant.FirstArgument;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
+import dev.huck.example.clone.command.support.ShardRules.ScriptScope;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ public final class ScriptCommands {
     private final FunctionRegistry hiddenLibraries = new FunctionRegistry();
 
     private final ScriptAcl user = new ScriptAcl();
+    private final ShardPortScripts shardPort = new ShardPortScripts();
     private final RecentLibraryChanges recentChanges = new RecentLibraryChanges();
     private final NodeScriptCache nodeCache = new NodeScriptCache();
     private CommandTable commands = CommandTable.EMPTY;
@@ -76,6 +79,7 @@ public final class ScriptCommands {
             declare(table, each);
         }
         user.declare(table);
+        shardPort.declare(table);
         table.container("script", "Commands for the scripts that the nodes know.");
         table.write("script|load", arity(2), this::load, spec -> CommandSpec.of("script|load", arity(2))
                 .flags("noscript", "stale")
@@ -112,11 +116,17 @@ public final class ScriptCommands {
     public void setCommandTable(CommandTable table) {
         commands = table;
         user.setCommandTable(table);
+        shardPort.setCommandTable(table);
     }
 
     /** Refuses a script before it is proposed if some member can't run scripts. */
     public void route(Applier applier, Command command) {
         Caller caller = applier.caller();
+        if (caller != Caller.NONE
+                && ShardPortScripts.isWrapper(command)
+                && caller.version() < CommandVersionGate.REDIS_8_VERSION) {
+            throw CommandException.unknown(command);
+        }
         if (caller == Caller.NONE
                 || !(EvalVariant.includes(command) || command.name().equals("script"))) {
             return;
@@ -124,17 +134,27 @@ public final class ScriptCommands {
         CommandVersionGate.checkScriptBeforeProposal(caller.version(), command);
     }
 
-    /**
-     * Replaces the script of a restricted user with a command that includes the user's name. Returns false if the
-     * command is unchanged.
-     */
-    public static boolean attachUser(Applier applier, Command command) {
-        Caller caller = applier.caller();
-        Command named = caller == Caller.NONE ? null : ScriptAcl.wrapWithUser(caller, command);
-        if (named != null) {
-            applier.replace(named);
+    /** Replaces a script with {@link #forLog}. Returns false if the command is unchanged. */
+    public static boolean attachCaller(Applier applier, Command command) {
+        Command logged = applier.caller() == Caller.NONE ? command : forLog(applier.caller(), command);
+        boolean isWrapped = !logged.name().equals(command.name());
+        if (isWrapped) {
+            applier.replace(logged);
         }
-        return named != null;
+        return isWrapped;
+    }
+
+    /** Wraps a script with what only the client's node knows: a restricted user's name, and a shard's own port. */
+    public static Command forLog(Caller caller, Command command) {
+        return runsScript(command)
+                ? ShardPortScripts.wrap(
+                        caller, Objects.requireNonNullElse(ScriptAcl.wrapWithUser(caller, command), command))
+                : command;
+    }
+
+    /** Undoes {@link #forLog}. */
+    public static Command asSent(Command logged) {
+        return ScriptAcl.unwrap(ShardPortScripts.unwrap(logged));
     }
 
     /** Returns the script-related fields of {@code INFO memory}. */
@@ -222,8 +242,12 @@ public final class ScriptCommands {
             admit(context, header.flags());
         }
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
+        ScriptScope scope = scope(!ScriptShebang.isPresentIn(script.source())
+                || header.flags().contains(ScriptShebang.ALLOW_CROSS_SLOT_KEYS));
         runAtomically(() -> lua.run(
-                code, new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead), reply));
+                code,
+                new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead, scope),
+                reply));
     }
 
     private void call(WriteContext context, Command command, Reply reply, boolean isReadOnly) throws IOException {
@@ -240,11 +264,19 @@ public final class ScriptCommands {
         }
         admit(context, function.flags());
         ScriptEngine lua = engine(revision(context));
+        ScriptScope scope = scope(function.flags().contains(ScriptShebang.ALLOW_CROSS_SLOT_KEYS));
         runAtomically(() -> lua.call(
                 library.code(),
                 function.name(),
-                new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead),
+                new ScriptInvocation(context, commands, common, user, database, command, mayOnlyRead, scope),
                 reply));
+    }
+
+    private ScriptScope scope(boolean allowsCrossSlotKeys) {
+        if (!shardPort.isRunning()) {
+            return ScriptScope.SLOT;
+        }
+        return allowsCrossSlotKeys ? ScriptScope.SHARD : ScriptScope.SLOT_AND_KEYSPACE;
     }
 
     /** As in Redis, a function, or a script with a shebang, is refused as a whole if its flags let it write. */
@@ -265,7 +297,7 @@ public final class ScriptCommands {
     /** Whether a command runs a function, or a script with a shebang, that lacks the flag {@code no-writes}. */
     public boolean declaresWrites(Command logged) {
         try {
-            Command command = ScriptAcl.unwrap(logged);
+            Command command = asSent(logged);
             Collection<String> flags = runsScript(command) && command.count() > 0 ? declaredFlags(command) : null;
             return flags != null && !flags.contains(ScriptShebang.NO_WRITES);
         } catch (CommandException malformed) {

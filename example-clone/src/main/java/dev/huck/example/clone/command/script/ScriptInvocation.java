@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.script;
 
 import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.command.support.ShardRules;
+import dev.huck.example.clone.command.support.ShardRules.ScriptScope;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
@@ -78,6 +79,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final CommandTable common;
     private final ScriptAcl user;
     private final boolean isReadOnly;
+    private final ScriptScope scope;
     private final Database database;
     private final CommandHeapGuard memoryGuard;
     private final KeyReporter keyReporter;
@@ -97,6 +99,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
      * @param eval the command, whose second argument is the number of keys, followed by the keys and the other
      *     arguments
      * @param isReadOnly whether the script is forbidden to write
+     * @param scope what the script may use if it runs in a shard
      */
     ScriptInvocation(
             WriteContext context,
@@ -105,7 +108,8 @@ final class ScriptInvocation implements ScriptEngine.Run {
             ScriptAcl user,
             Database database,
             Command eval,
-            boolean isReadOnly) {
+            boolean isReadOnly,
+            ScriptScope scope) {
         this.context = context;
         this.commands = commands;
         this.common = common;
@@ -118,6 +122,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         this.uncheckedDataBytes =
                 memoryGuard.dataBytes() + 2L * eval.encodedLength() + (long) MAX_ELEMENT_OVERHEAD_BYTES * eval.count();
         this.isReadOnly = isReadOnly;
+        this.scope = scope;
         long last = 1 + eval.integer(1);
         for (int i = 2; i < eval.count(); i++) {
             (i <= last ? keys : arguments).add(eval.bytes(i));
@@ -190,7 +195,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
         }
         checkMemory(spec, command);
         if (settings.shard().exists()) {
-            ShardRules.checkInScript(settings.shard(), keys, spec, commands.tips(command.name()), command);
+            ShardRules.checkInScript(settings.shard(), scope, keys, spec, commands.tips(command.name()), command);
         } else if (database.crossSlotCheck().capture().isOn()) {
             reportToShardCheck(spec, command);
         }

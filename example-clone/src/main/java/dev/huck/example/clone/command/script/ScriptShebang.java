@@ -17,8 +17,9 @@ import java.util.Set;
 record ScriptShebang(Set<String> flags, byte[] code) {
     static final String NO_WRITES = "no-writes";
     static final String ALLOW_OOM = "allow-oom";
+    static final String ALLOW_CROSS_SLOT_KEYS = "allow-cross-slot-keys";
     private static final Set<String> KNOWN =
-            Set.of(NO_WRITES, ALLOW_OOM, "allow-stale", "no-cluster", "allow-cross-slot-keys");
+            Set.of(NO_WRITES, ALLOW_OOM, "allow-stale", "no-cluster", ALLOW_CROSS_SLOT_KEYS);
 
     /** Whether a script starts with a shebang line. */
     static boolean isPresentIn(byte[] source) {

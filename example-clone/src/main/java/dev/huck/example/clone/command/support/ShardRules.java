@@ -14,6 +14,16 @@ import java.util.stream.IntStream;
 
 /** The limits of a cluster with shards: a command or script uses one slot of database 0. */
 public final class ShardRules {
+    /** What a script may use of its shard. A script without keys may use all slots of the shard in any case. */
+    public enum ScriptScope {
+        /** The slot of its keys. */
+        SLOT,
+        /** That slot, and commands such as {@code KEYS}, which cover the shard. */
+        SLOT_AND_KEYSPACE,
+        /** All slots of the shard, and those commands. */
+        SHARD
+    }
+
     private ShardRules() {}
 
     /**
@@ -96,20 +106,27 @@ public final class ShardRules {
     }
 
     /**
-     * Refuses a script's command unless all its keys are in the script's slot. A script without keys may use its shard.
+     * Refuses a script's command unless it keeps within the script's scope.
      *
      * @param declared the script's keys, which are all in one slot
      */
     public static void checkInScript(
-            Shard shard, List<byte[]> declared, CommandSpec spec, CommandTips tips, Command command) {
-        if (tips.coversAllKeys()) {
+            Shard shard,
+            ScriptScope scope,
+            List<byte[]> declared,
+            CommandSpec spec,
+            CommandTips tips,
+            Command command) {
+        if (tips.coversAllKeys() && scope == ScriptScope.SLOT) {
             throw new CommandException("ERR a script can't run '" + command.name() + "', which concerns all shards");
         }
         check(command);
         for (KeySpec keys : spec.keySpecs()) {
             for (int place : keys.access().contains("not_key") ? new int[0] : keys.places(command)) {
                 int slot = HashSlot.of(command.bytes(place));
-                if (declared.isEmpty() ? !shard.has(slot) : slot != HashSlot.of(declared.get(0))) {
+                if (declared.isEmpty() || scope == ScriptScope.SHARD
+                        ? !shard.has(slot)
+                        : slot != HashSlot.of(declared.get(0))) {
                     throw new CommandException(
                             "ERR Script attempted to access a non local key in a cluster node: pass its keys"
                                     + " as KEYS, all with the same hash tag");

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.transaction;
 
-import dev.huck.example.clone.command.script.ScriptAcl;
+import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -11,7 +11,7 @@ import dev.huck.raft.api.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
@@ -162,6 +162,13 @@ public final class ClientTransaction implements Caller.Transaction {
         return watchedKeyCount;
     }
 
+    /** Returns the first key that a client watches. */
+    public static Optional<byte[]> firstWatchedKey(Caller caller) {
+        return caller.attachment() instanceof ClientTransaction transaction
+                ? transaction.watches.stream().findFirst().map(watch -> watch.keys.get(0))
+                : Optional.empty();
+    }
+
     boolean isAborted() {
         return isAborted;
     }
@@ -221,7 +228,7 @@ public final class ClientTransaction implements Caller.Transaction {
     }
 
     /**
-     * Checks the client's permissions for all queued commands again, and adds the user's name to queued scripts.
+     * Checks the client's permissions for all queued commands again, and prepares queued scripts for the log.
      *
      * @throws CommandException if the user has lost a permission since the command was queued
      */
@@ -232,7 +239,7 @@ public final class ClientTransaction implements Caller.Transaction {
                 throw new CommandException(refusal);
             }
         }
-        queued.replaceAll(command -> Objects.requireNonNullElse(ScriptAcl.wrapWithUser(caller, command), command));
+        queued.replaceAll(command -> ScriptCommands.forLog(caller, command));
     }
 
     /** Whether {@code INFO} is queued. */

@@ -417,9 +417,9 @@ public final class TransactionCommands {
         }
         try {
             database.runNested(commands, context, part, reply);
-            context.ranInTransaction(part, null);
+            context.ranInTransaction(ScriptCommands.asSent(part), null);
         } catch (CommandException e) {
-            context.ranInTransaction(part, e.getMessage());
+            context.ranInTransaction(ScriptCommands.asSent(part), e.getMessage());
             // Commands validate before they reply, so the failed command has not written a partial reply.
             reply.error(String.valueOf(e.getMessage()));
         }

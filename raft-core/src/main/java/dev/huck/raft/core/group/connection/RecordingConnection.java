@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group.connection;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.internal.ShardPortClient;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The connection that a group's {@link GroupChannel} writes to when its client uses several groups. */
-public final class RecordingConnection implements ClientConnection, SingleReplyConnection {
+public final class RecordingConnection implements ClientConnection, SingleReplyConnection, ShardPortClient {
     private final ClientDescription client;
     private final GroupConnection.Listener listener;
     private final OutputRecorder recorder = new OutputRecorder();
@@ -54,6 +55,11 @@ public final class RecordingConnection implements ClientConnection, SingleReplyC
     @Override
     public boolean isSingleReply() {
         return client.isSingleReply();
+    }
+
+    @Override
+    public boolean isAtShardPort() {
+        return client.isAtShardPort();
     }
 
     @Override

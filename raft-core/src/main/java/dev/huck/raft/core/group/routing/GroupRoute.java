@@ -244,7 +244,7 @@ public final class GroupRoute {
             return null;
         }
         Link opened = new Link(best);
-        opened.connection = best.open(id, context.client(), seenIndex, opened);
+        opened.connection = best.open(id, context.clientOfShard(shard), seenIndex, opened);
         seenVersion = version;
         link = opened;
         return opened;

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.group.connection.ClientDescription;
+import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.GroupResolver;
 import dev.huck.raft.core.server.connection.LocalClient;
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 public record RouteContext(ClientOutput output, GroupLocator locator, ClientDescription client, GroupChannel home) {
     public long now() {
         return home.context().clock().getAsLong();
+    }
+
+    /** @param shard the number of the shard to which the client is described; -1 for a group that the client has selected */
+    ClientDescription clientOfShard(int shard) {
+        RedisClusterNode node = shard < 0 ? null : home.clusterNode();
+        return node != null && node.shard() == shard ? client.atShardPort() : client;
     }
 
     public GroupResolver resolver() {

@@ -371,6 +371,9 @@ public final class ClientSession
         boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
         if (exists) {
             settings = settings.withDatabase(database);
+            if (selectedGroup.equals(home.caller().group())) {
+                home.reportDatabase(database, "select");
+            }
         }
         return exists;
     }

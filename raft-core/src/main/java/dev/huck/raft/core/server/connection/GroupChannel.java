@@ -8,6 +8,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.DatabaseUseListener;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.SessionDetails;
@@ -181,11 +182,21 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
             if (isExternal) {
                 calls.monitor(resolved, caller.settings().database());
             }
+            if (lookup.isFound()) {
+                reportDatabase(caller.settings().database(), command.name());
+            }
             if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(resolved)) {
                 queuer.route(command, whole, options);
             }
         }
         pipeline.countAs(null);
+    }
+
+    /** Tells the state machine that the node answers a command of a client in a database. */
+    void reportDatabase(int database, String command) {
+        if (database != 0 && context.machine() instanceof DatabaseUseListener listener) {
+            listener.onDatabaseUsed(caller, database, command);
+        }
     }
 
     /** Handles a state machine's command that stands for a {@code RAFT GROUP} command; returns false for any other. */
