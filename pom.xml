@@ -95,6 +95,7 @@
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <gdx-jnigen-loader.version>2.5.2</gdx-jnigen-loader.version>
     <gson.version>2.15.0</gson.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.3</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
@@ -299,6 +300,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.moilioncircle</groupId>

@@ -41,6 +41,11 @@
       <artifactId>clone-page</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- XXH3, for DIGEST, IFDEQ and IFDNE. -->
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+    </dependency>
     <!-- The next two dependencies are used only by bin/clone import and follow. -->
     <dependency>
       <groupId>com.moilioncircle</groupId>

@@ -80,6 +80,8 @@ class CommandVersionRepliesTest {
             delimiter = '|',
             textBlock =
                     """
+                    INCREX n                                     | -ERR unknown command
+                    DIGEST k                                     | -ERR unknown command
                     BITOP DIFF d k k                             | -ERR syntax error
                     XADD s ACKED IDMP p i * f v                  | -ERR Invalid stream ID
                     XADD s MAXLEN ~ 9 IDMPAUTO p * f v           | -ERR Invalid stream ID

@@ -3,6 +3,7 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
@@ -34,6 +35,7 @@ class KeyspaceNotificationsIT {
         RequiredPrograms.requireRedis88();
         CloneMachine machine = new CloneMachine();
         SynchronousTestNode node = new SynchronousTestNode(machine);
+        node.version(CommandVersionGate.REDIS_8_VERSION);
         SynchronousTestNode.TestClient ours = node.connect();
         RandomCommandGenerator commands = new RandomCommandGenerator(
                 machine.commands(),

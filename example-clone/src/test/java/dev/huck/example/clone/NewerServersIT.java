@@ -50,6 +50,16 @@ class NewerServersIT {
             SET gone a
             DELIFEQ gone a
             DELEX gone IFEQ a
+            SET digested 123
+            SET digested v IFDEQ 404a763b3f4c8c9a KEEPTTL
+            SET undigested a IFDNE 404a763b3f4c8c9a
+            DELEX undigested IFDNE 404a763b3f4c8c9a
+            INCREX bounded BYINT 7 UBOUND 5 SATURATE EX 100000
+            INCREX bounded BYFLOAT 0.1 PX 5 ENX
+            BITOP DIFF diff k digested
+            BITOP DIFF1 diff1 k digested
+            BITOP ANDOR andor k digested bounded
+            BITOP ONE once k digested bounded
             MSETEX 2 one 1 nx 2 NX EX 100000
             MSETEX 2 one 3 nx 4 XX KEEPTTL
             MSETEX 1 plain 5
@@ -88,7 +98,7 @@ class NewerServersIT {
 
     private static final String NOT_IN_REDIS = "DELIFEQ .*";
     private static final String NOT_IN_VALKEY =
-            "(DELEX|XDELEX) .*|.* (IFNE|IDMP|IDMPAUTO|KEEPREF|ACKED)\\b.*|HSETEX .* KEEPTTL";
+            "(INCREX|BITOP|DELEX|XDELEX) .*|.* (IFNE|IFDEQ|IFDNE|IDMP|IDMPAUTO|KEEPREF|ACKED)\\b.*|HSETEX .* KEEPTTL";
 
     @TempDir
     Path folder;

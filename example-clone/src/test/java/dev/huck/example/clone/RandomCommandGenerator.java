@@ -171,6 +171,13 @@ final class RandomCommandGenerator {
         return command(ofHashes.get(random.nextInt(ofHashes.size())));
     }
 
+    Command nextStringCommand() {
+        List<CommandSpec> ofStrings = specs.stream()
+                .filter(spec -> spec.name().matches("increx|set|delex|digest|bitop|get|pexpiretime"))
+                .toList();
+        return command(ofStrings.get(random.nextInt(ofStrings.size())));
+    }
+
     /** Returns a stream or geo command. These commands have their own generators. */
     Command nextStreamOrGeoCommand() {
         String line = random.nextInt(4) == 0 ? geo.next() : streams.next();
@@ -291,6 +298,10 @@ final class RandomCommandGenerator {
             case "encoding" -> any("u1", "u8", "i8", "i5", "i64", "u63", "u64", "i0", "x8", "i");
             case "integer" ->
                 any("0", "1", "-1", "100", "-129", "255", "9223372036854775807", "-9223372036854775808", "x");
+            case "float", "lowerbound", "upperbound" ->
+                any("0", "1", "5", "-2", "100", "0.1", "-1e30", "1e4932", "inf", "-inf", "-9223372036854775807", "x");
+            case "digest" -> // Those of the empty string, then two that match no string.
+                any("2d06800538d394c2", "2D06800538D394C2", "000000000000000z", "abc");
             case "seconds", "milliseconds" -> any(times);
             case "unix-time-seconds" -> any("3000000000", "4000000000", "0", "-1", "x", "9223372036854775807");
             case "unix-time-milliseconds" ->

@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.harness.RecordedReply;
 import dev.huck.harness.ReferenceRedisServer;
@@ -98,6 +99,25 @@ class RedisComparisonIT {
         compare(RandomCommandGenerator::nextHashCommand, COMMANDS / 6);
     }
 
+    @Test
+    void conditionalAndBoundedStringCommandsGetTheSameRepliesAsInRedis() throws Exception {
+        compare(RandomCommandGenerator::nextStringCommand, COMMANDS / 3);
+    }
+
+    /** XXH3 treats six ranges of lengths differently. */
+    @Test
+    void digestIsThatOfRedisForEveryLength() throws Exception {
+        SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
+        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
+        for (int length = 0; length < 3_000_000; length += length < 300 ? 1 : length) {
+            byte[] value = new byte[length];
+            random.nextBytes(value);
+            for (Command command : List.of(Command.of("SET", "k", value), Command.of("DIGEST", "k"))) {
+                assertEquals(redis.ask(command).resp2Tokens(), node.ask(command).resp2Tokens());
+            }
+        }
+    }
+
     /** The order is compared without TTLs, because Redis sorts the fields of a small hash by their TTL. */
     @Test
     void smallHashListsItsFieldsInTheSameOrderAsInRedis() throws Exception {
@@ -117,6 +137,7 @@ class RedisComparisonIT {
     private void compare(Function<RandomCommandGenerator, Command> source, int count) throws Exception {
         CloneMachine machine = new CloneMachine();
         SynchronousTestNode node = new SynchronousTestNode(machine);
+        node.version(CommandVersionGate.REDIS_8_VERSION);
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         RandomCommandGenerator commands = new RandomCommandGenerator(
                 machine.commands(),

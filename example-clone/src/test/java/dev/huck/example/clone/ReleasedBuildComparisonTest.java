@@ -125,6 +125,10 @@ class ReleasedBuildComparisonTest {
         LoggedRequestGenerator requests = new LoggedRequestGenerator(random);
         List<LogEntry> log = new ArrayList<>();
         long nanos = informed.clock() * 1_000_000;
+        if (version >= CommandVersionGate.NODE_LIMITS_VERSION && random.nextInt(4) > 0) {
+            // The snapshots then contain the replication stream.
+            log.add(new LogEntry(1, ++nanos, LogReplayer.encode(Command.of("replication-ping")), true));
+        }
         for (int i = 0; i < REQUESTS; i++) {
             nanos += random.nextInt(20_000_000);
             SynchronousTestNode node = random.nextInt(4) == 0 ? informed : justStarted;

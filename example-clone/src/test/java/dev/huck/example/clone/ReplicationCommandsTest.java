@@ -71,7 +71,7 @@ class ReplicationCommandsTest {
                 received.add(String.valueOf(follower.receive()).toLowerCase(Locale.ROOT));
                 received.removeIf(command -> command.startsWith("[ping"));
             }
-            assertEquals(List.of("[multi]", "[sadd, set, only]", "[srem, set, only]", "[exec]"), received);
+            assertEquals(List.of("[multi]", "[sadd, set, only]", "[del, set]", "[exec]"), received);
         }
         cluster.send("SET", "later", "x".repeat(1_000));
         assertTrue(

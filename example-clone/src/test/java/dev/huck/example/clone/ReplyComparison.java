@@ -54,8 +54,16 @@ final class ReplyComparison {
             // Two equal TTLs that are set within one millisecond give the same deadline, and otherwise a later one.
             return !Collections.disjoint(words(command), List.of("GT", "LT"));
         }
+        if (command.name().equals("set") && words(command).contains("GET") && hasInvalidDigest(command)) {
+            return true; // Redis sends two replies: the old value, and the error.
+        }
         // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
         return command.name().startsWith("sort") && words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
+    }
+
+    private static boolean hasInvalidDigest(Command set) {
+        return IntStream.range(1, set.count())
+                .anyMatch(at -> set.string(at - 1).matches("IFD(EQ|NE)") && set.length(at) != 16);
     }
 
     static boolean isByLex(Command command) {

@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -44,6 +45,43 @@ public final class DumpPayload {
         out.littleEndian(format.version(), Short.BYTES);
         out.finish();
         return bytes.toByteArray();
+    }
+
+    /** Returns the length of the payload that {@link #of} would build, without keeping its bytes. */
+    public static long lengthOf(Consumer<RdbOutput> content) {
+        long[] length = {FOOTER};
+        content.accept(new RdbOutput(new OutputStream() {
+            @Override
+            public void write(int one) {
+                length[0]++;
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int count) {
+                length[0] += count;
+            }
+        }));
+        return length[0];
+    }
+
+    /** Whether an intact payload has one of the types of Redis 7.0, whose encodings no later version has changed. */
+    public static boolean hasTypeOfRedis70(ByteBuffer payload) {
+        return Byte.toUnsignedInt(payload.get(0)) <= RdbType.STREAM;
+    }
+
+    /** Whether Redis 7.0 accepts the version of an intact payload. */
+    public static boolean hasVersionOfRedis70(ByteBuffer payload) {
+        return Short.toUnsignedInt(Short.reverseBytes(payload.getShort(payload.limit() - FOOTER)))
+                <= RdbFormat.REDIS_7_0.version();
+    }
+
+    /** Copies an intact payload that {@link #hasTypeOfRedis70}, and gives the copy the version of Redis 7.0. */
+    public static byte[] withVersionOfRedis70(ByteBuffer payload) {
+        ByteBuffer copy = ByteBuffer.allocate(payload.limit()).order(ByteOrder.LITTLE_ENDIAN);
+        copy.put(payload.slice(0, payload.limit() - FOOTER)).putShort((short) RdbFormat.REDIS_7_0.version());
+        Crc64 checksum = new Crc64();
+        checksum.add(copy.array(), 0, copy.position());
+        return copy.putLong(checksum.sum()).array();
     }
 
     private static boolean isIntact(byte[] payload, boolean acceptsRedis810) {

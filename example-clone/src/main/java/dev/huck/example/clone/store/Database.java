@@ -371,8 +371,12 @@ public final class Database {
             effects.describe("DEL", (Object) key);
             remove(context, key);
         } else {
-            effects.onHashChanged(key, hash);
+            if (CommandVersionGate.isBeforeRedis8(context)) {
+                effects.onHashChanged(context, key, hash);
+            }
+            // This may delete an expired predecessor at the followers, so the fields are described afterwards.
             store(context, key, old, StoredValue.DataType.HASH, hash.content());
+            effects.onHashChanged(context, key, hash);
         }
         return !isEmpty;
     }
@@ -614,7 +618,7 @@ public final class Database {
                 HashValue hash = hash(context, value);
                 recordFieldExpiry(key, hash);
                 hash.removeExpired(limit - expiredFields);
-                effects.onHashChanged(key, hash);
+                effects.onHashChanged(context, key, hash);
                 effects.endCommand();
                 current.update(key, value, hash.content());
                 reportExpiredFields(context, key, hash.countRemovedExpired());

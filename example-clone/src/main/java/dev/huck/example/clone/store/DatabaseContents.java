@@ -41,7 +41,7 @@ public final class DatabaseContents {
     }
 
     /** Returns the expiry time of a key, or {@link ExpiryIndex#NONE} if the key has no TTL or does not exist. */
-    long deadline(byte[] key) {
+    public long deadline(byte[] key) {
         byte[] stored = keys.get(key);
         return stored != null && keys.isMarked() ? StoredValue.deadline(stored) : ExpiryIndex.NONE;
     }

@@ -7,9 +7,9 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +39,8 @@ public final class HashValue {
     /** The number of expired fields that this object has removed or overwritten. */
     private long removedExpired;
 
-    /** Null unless a follower needs them. */
-    private @Nullable Set<ByteBuffer> changedFields;
+    /** For each changed field, whether its value was set. Null unless a follower needs them. */
+    private @Nullable Map<ByteBuffer, Boolean> changedFields;
 
     /**
      * Opens a hash.
@@ -210,13 +210,13 @@ public final class HashValue {
             removeStored(field);
             removedExpired++;
         }
-        onChanged(field);
+        onChanged(field, true);
         return fields.put(field, value) == null;
     }
 
     /** Sets the deadline of an existing field, or removes its TTL if the deadline is {@link ExpiryIndex#NONE}. */
     public void setDeadline(byte[] field, long deadline) {
-        onChanged(field);
+        onChanged(field, false);
         if (deadlines == null && deadline != ExpiryIndex.NONE) {
             deadlines = new HashFieldDeadlines(elements, fields.reserveCollection());
         }
@@ -244,12 +244,17 @@ public final class HashValue {
     }
 
     void recordChangedFields() {
-        changedFields = new LinkedHashSet<>();
+        changedFields = new LinkedHashMap<>();
     }
 
-    private void onChanged(byte[] field) {
+    /** Leaves it to the running command to tell followers of its changes. */
+    public void ignoreChangedFields() {
+        changedFields = null;
+    }
+
+    private void onChanged(byte[] field, boolean hasNewValue) {
         if (changedFields != null) {
-            changedFields.add(ByteBuffer.wrap(field));
+            changedFields.merge(ByteBuffer.wrap(field), hasNewValue, Boolean::logicalOr);
         }
     }
 
@@ -257,7 +262,11 @@ public final class HashValue {
     List<byte[]> changedFields() {
         return changedFields == null
                 ? List.of()
-                : changedFields.stream().map(ByteBuffer::array).toList();
+                : changedFields.keySet().stream().map(ByteBuffer::array).toList();
+    }
+
+    boolean hasNewValue(byte[] field) {
+        return changedFields != null && changedFields.getOrDefault(ByteBuffer.wrap(field), false);
     }
 
     long countRemovedExpired() {

@@ -1,11 +1,10 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +35,7 @@ public final class ReplicationEffects {
 
     private @Nullable Sink sink;
     private boolean isDescribed;
+    private boolean needsResult;
 
     ReplicationEffects(Database database) {
         this.database = database;
@@ -100,6 +100,25 @@ public final class ReplicationEffects {
         add(name, arguments);
     }
 
+    /** Whether a recording is in progress, in an entry whose effects need not be those of command version 5. */
+    public boolean isRecordingRedis8(ReadContext context) {
+        return isRecording() && !CommandVersionGate.isBeforeRedis8(context);
+    }
+
+    /**
+     * Says that a follower could get another result from the running command, and so needs the values of the keys that the command
+     * changes. Command version 5 ignores this.
+     */
+    public void sendResult() {
+        if (isRecording()) {
+            needsResult = true;
+        }
+    }
+
+    public boolean needsResult() {
+        return needsResult;
+    }
+
     void onKeyChanged(byte[] key) {
         if (isRecording()) {
             changed.add(new ChangedKey(database.selected(), key));
@@ -112,37 +131,12 @@ public final class ReplicationEffects {
         }
     }
 
-    /** Describes the changed fields by their values, because the follower still has the fields that have expired here. */
-    void onHashChanged(byte[] key, HashValue hash) {
-        if (!isRecording()) {
-            return;
+    /** Describes the changed fields of a hash, once for each command. */
+    void onHashChanged(WriteContext context, byte[] key, HashValue hash) {
+        if (isRecording() && !isDescribed) {
+            HashEffects.describeChanges(this, key, hash, CommandVersionGate.isBeforeRedis8(context));
+            isDescribed = true;
         }
-        List<Object> stored = new ArrayList<>(List.of(key));
-        List<Object> removed = new ArrayList<>(List.of(key));
-        Map<Long, List<byte[]>> byDeadline = new TreeMap<>();
-        for (byte[] field : hash.changedFields()) {
-            byte[] value = hash.get(field);
-            if (value == null) {
-                removed.add(field);
-                continue;
-            }
-            stored.addAll(List.of(field, value));
-            long deadline = hash.deadline(field);
-            if (deadline != ExpiryIndex.NONE) {
-                byDeadline.computeIfAbsent(deadline, none -> new ArrayList<>()).add(field);
-            }
-        }
-        if (stored.size() > 1) {
-            describe("HSET", stored.toArray());
-        }
-        byDeadline.forEach((deadline, fields) -> describe(
-                "HPEXPIREAT",
-                Stream.concat(Stream.of(key, deadline, "FIELDS", fields.size()), fields.stream())
-                        .toArray()));
-        if (removed.size() > 1) {
-            describe("HDEL", removed.toArray());
-        }
-        isDescribed = true;
     }
 
     /** Returns the keys that the running command has changed; none if it has described its changes. */
@@ -154,5 +148,6 @@ public final class ReplicationEffects {
     public void endCommand() {
         changed.clear();
         isDescribed = false;
+        needsResult = false;
     }
 }

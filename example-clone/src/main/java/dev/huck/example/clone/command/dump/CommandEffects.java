@@ -1,8 +1,12 @@
 package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
+import dev.huck.example.clone.command.support.LongDouble;
+import dev.huck.example.clone.command.support.ShortestDouble;
+import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.example.clone.store.ReplicationEffects.ChangedKey;
@@ -12,30 +16,32 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a write that has changed keys into its {@link ReplicationEffects}. Most writes stand for themselves. A write that depends on the time, on
- * waiting or on the details of an encoding is replaced, unless it has described its changes itself.
+ * Turns a write that has changed keys into its {@link ReplicationEffects}. Most writes stand for themselves. A write that depends on the time or on
+ * waiting, or that Redis 7.0 lacks, is replaced, unless it has described its changes itself.
  */
 public final class CommandEffects {
-    /** A larger result is computed again by the follower, because its dump would need three times as much memory. */
-    private static final long MAX_RESTORED_BYTES = 16 << 20;
+    private static final int MAX_COPIED_BYTES = 64 << 10;
+    private static final List<String> COMPARISONS = List.of("ifeq", "ifne", "ifdeq", "ifdne");
 
     private final Database database;
     private final ReplicationEffects effects;
     private final ScriptCommands scripts;
+    private final ValueEffects values;
+    private final Version5Effects version5;
 
     public CommandEffects(Database database, ScriptCommands scripts) {
         this.database = database;
         this.effects = database.effects();
         this.scripts = scripts;
+        this.values = new ValueEffects(database, false);
+        this.version5 = new Version5Effects(database);
     }
 
     /** Must be the innermost wrapper, so that the effects precede those of an eviction that follows the write. */
@@ -52,7 +58,7 @@ public final class CommandEffects {
                 handler.run(context, command, reply);
                 add(context, command, effects.undescribedKeys());
             } catch (RuntimeException e) {
-                addValues(effects.undescribedKeys());
+                valuesOf(context).add(effects.undescribedKeys()); // Only a bug throws after a change.
                 throw e;
             } finally {
                 effects.endCommand();
@@ -63,57 +69,38 @@ public final class CommandEffects {
         };
     }
 
+    private ValueEffects valuesOf(WriteContext context) {
+        return CommandVersionGate.isBeforeRedis8(context) ? version5.values() : values;
+    }
+
     private void add(WriteContext context, Command command, List<ChangedKey> keys) {
-        switch (command.name()) {
-            // These change consumer groups or whole databases, and so report no key.
-            case "flushall", "flushdb", "swapdb" -> effects.add(command);
-            case "xack", "xackdel", "xdelex", "xgroup" -> {
-                // Under later command versions they describe themselves.
-                if (CommandVersionGate.isBeforeRedis8(context)) {
-                    effects.add(command);
-                }
+        if (CommandVersionGate.isBeforeRedis8(context)) {
+            if (version5.add(command, keys)) {
+                return;
             }
+        } else if (effects.needsResult()) {
+            values.add(keys);
+            return;
+        }
+        switch (command.name()) {
+            case "flushall", "flushdb", "swapdb" -> effects.add(command); // These report no key.
+            case "xack", "xackdel", "xdelex", "xgroup" -> {} // These describe all their changes.
             default -> {
                 if (!keys.isEmpty()) {
-                    addChangeOfKeys(command, keys, keys.get(0).key());
+                    addChangeOfKeys(context, command, keys, keys.get(0).key());
                 }
             }
         }
     }
 
-    private void addChangeOfKeys(Command command, List<ChangedKey> keys, byte[] first) {
+    private void addChangeOfKeys(WriteContext context, Command command, List<ChangedKey> keys, byte[] first) {
         switch (command.name()) {
-            case "set" -> {
-                if (command.count() == 2) {
-                    effects.add(command);
-                } else {
-                    addValues(keys);
-                }
-            }
-            case "setex",
-                    "psetex",
-                    "msetex",
-                    "incrbyfloat",
-                    "delex",
-                    "delifeq",
-                    "pfmerge",
-                    "restore",
-                    "xadd",
-                    "xtrim" -> addValues(keys);
-            case "sort",
-                    "zrangestore",
-                    "zunionstore",
-                    "zinterstore",
-                    "geosearchstore",
-                    "georadius",
-                    "georadiusbymember" -> {
-                StoredValue result = stored(keys.get(0));
-                if (result == null || database.estimatedBytes(result) <= MAX_RESTORED_BYTES) {
-                    addValues(keys);
-                } else {
-                    effects.add(command);
-                }
-            }
+            case "set", "setex", "psetex" -> addSet(command, keys);
+            case "zadd", "zincrby", "geoadd" ->
+                effects.add(CommandVersionGate.isBeforeRedis8(context) ? command : withDecimalNumbers(command));
+            case "restore" -> addRestore(command, keys);
+            case "msetex", "incrbyfloat", "increx", "delex", "delifeq", "xadd", "xtrim" ->
+                valuesOf(context).add(keys);
             case "expire", "pexpire", "expireat", "pexpireat", "getex" -> addDeadline(keys.get(0));
             case "blpop", "brpop", "bzpopmin", "bzpopmax" ->
                 effects.add(command.name().substring(1), (Object) first);
@@ -139,47 +126,66 @@ public final class CommandEffects {
         return IntStream.range(from, to).mapToObj(command::bytes);
     }
 
-    private @Nullable StoredValue stored(ChangedKey changed) {
-        return database.open(changed.database()).get(changed.key());
+    /** Rewrites the hexadecimal numbers that precede each member of {@code ZADD}, {@code ZINCRBY} or {@code GEOADD}. */
+    private static Command withDecimalNumbers(Command command) {
+        int wordsPerMember = command.name().equals("geoadd") ? 3 : 2;
+        IntPredicate isHexadecimal = at -> at > 0
+                && (command.count() - 1 - at) % wordsPerMember != 0
+                && LongDouble.isHexadecimal(command.buffer(at));
+        if (IntStream.range(1, command.count()).noneMatch(isHexadecimal)) {
+            return command;
+        }
+        Object[] words = new Object[command.count()];
+        Arrays.setAll(
+                words,
+                at -> isHexadecimal.test(at)
+                        ? ShortestDouble.format(LongDouble.toDouble(command.string(at), false))
+                        : command.bytes(at));
+        return Command.of(command.name(), words);
+    }
+
+    /** A long value is not copied: the follower gets the client's command, and then the absolute time. */
+    private void addSet(Command set, List<ChangedKey> keys) {
+        if (set.count() == 2) {
+            effects.add(set);
+        } else if (set.encodedLength() > MAX_COPIED_BYTES && !hasComparison(set)) {
+            effects.add(set);
+            addDeadline(keys.get(0));
+        } else {
+            values.add(keys);
+        }
+    }
+
+    private static boolean hasComparison(Command set) {
+        return set.name().equals("set")
+                && IntStream.range(2, set.count())
+                        .anyMatch(at -> COMPARISONS.stream().anyMatch(option -> set.is(at, option)));
+    }
+
+    /** Passes on the client's payload, which is often compressed, if its type is one of Redis 7.0. */
+    private void addRestore(Command restore, List<ChangedKey> keys) {
+        StoredValue value = values.stored(keys.get(0));
+        ByteBuffer payload = restore.buffer(2);
+        if (value == null || !DumpPayload.hasTypeOfRedis70(payload)) {
+            values.add(keys);
+        } else if (DumpPayload.hasVersionOfRedis70(payload) && payload.remaining() > MAX_COPIED_BYTES) {
+            effects.add(restore);
+            addDeadline(keys.get(0));
+        } else if (payload.remaining() <= effects.maxValueBytes()) {
+            effects.add(ValueEffects.restore(
+                    restore.bytes(0), value.deadline(), DumpPayload.withVersionOfRedis70(payload)));
+        } else {
+            effects.abandon();
+        }
     }
 
     private void addDeadline(ChangedKey changed) {
-        StoredValue value = stored(changed);
-        if (value != null && value.deadline() != ExpiryIndex.NONE) {
-            effects.add("PEXPIREAT", changed.key(), value.deadline());
+        DatabaseContents contents = database.open(changed.database());
+        long deadline = contents.deadline(changed.key());
+        if (deadline != ExpiryIndex.NONE) {
+            effects.add("PEXPIREAT", changed.key(), deadline);
         } else {
-            effects.add(value == null ? "DEL" : "PERSIST", (Object) changed.key());
-        }
-    }
-
-    /** Adds the whole value of each key. */
-    private void addValues(List<ChangedKey> keys) {
-        int selected = database.selected();
-        Set<ByteBuffer> added = new HashSet<>();
-        for (ChangedKey each : keys) {
-            database.select(each.database());
-            if (each.database() != selected || added.add(ByteBuffer.wrap(each.key()))) {
-                addValue(each.key(), stored(each));
-            }
-        }
-        database.select(selected);
-    }
-
-    private void addValue(byte[] key, @Nullable StoredValue value) {
-        if (value == null) {
-            effects.add("DEL", (Object) key);
-        } else if (value.kind() != StoredValue.DataType.STRING) {
-            effects.add(
-                    "RESTORE",
-                    key,
-                    Math.max(0, value.deadline()),
-                    DumpRestoreCommands.payloadOf(value, database),
-                    "REPLACE",
-                    "ABSTTL");
-        } else if (value.deadline() == ExpiryIndex.NONE) {
-            effects.add("SET", key, value.content());
-        } else {
-            effects.add("SET", key, value.content(), "PXAT", value.deadline());
+            effects.add(contents.get(changed.key()) == null ? "DEL" : "PERSIST", (Object) changed.key());
         }
     }
 

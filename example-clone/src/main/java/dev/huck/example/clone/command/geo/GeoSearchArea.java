@@ -46,12 +46,21 @@ record GeoSearchArea(boolean isBox, double halfWidth, double halfHeight, double 
         return new GeoSearchArea(true, width * unit / 2, height * unit / 2, unit);
     }
 
-    boolean contains(GeoPoint center, GeoPoint point) {
+    /** Returns by how many meters a point is outside the area; zero or less if the area contains it. */
+    double excess(GeoPoint center, GeoPoint point) {
         if (!isBox) {
-            return center.distance(point) <= halfWidth;
+            return center.distance(point) - halfWidth;
         }
-        return center.northSouthDistance(point) <= halfHeight
-                && point.distance(new GeoPoint(center.longitude(), point.latitude())) <= halfWidth;
+        double northSouth = center.northSouthDistance(point) - halfHeight;
+        return northSouth > 0
+                ? northSouth
+                : Math.max(northSouth, point.distance(new GeoPoint(center.longitude(), point.latitude())) - halfWidth);
+    }
+
+    /** Whether a difference of distances in this area, in meters, could have another sign with another library's sines. */
+    boolean isWithinRounding(double difference) {
+        double longest = Math.min(Math.max(halfWidth, halfHeight), MERCATOR_MAX_METERS);
+        return Math.abs(difference) <= 1e-7 + 1e-12 * longest;
     }
 
     /** Returns at most nine grid cells that cover the area. */

@@ -107,12 +107,15 @@ public final class GeoSearchCommands {
         }
         CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         long enough = query.any ? query.count : Long.MAX_VALUE;
+        boolean isRepeatable = query.destination >= 0 && !query.storesDistance && !query.mayHaveHexadecimalNumber();
         for (GeohashCell cell : area.cells(center)) {
             long end = rank(members, cell.endScore());
             for (long at = rank(members, cell.firstScore()); at < end && found.size() < enough; at += BATCH) {
                 for (ScoredMember member : members.members(new IndexRange(at, Math.min(BATCH, end - at)))) {
                     GeoPoint point = GeoPoint.of(member.score());
-                    if (found.size() < enough && area.contains(center, point)) {
+                    double excess = area.excess(center, point);
+                    isRepeatable &= !area.isWithinRounding(excess);
+                    if (found.size() < enough && excess <= 0) {
                         allocations.add(member.name());
                         found.add(new GeoMatch(member, point, center.distance(point) / area.unit()));
                     }
@@ -122,7 +125,14 @@ public final class GeoSearchCommands {
         if (query.order != 0) {
             found.sort(Comparator.comparingDouble(each -> query.order * each.distance));
         }
-        return query.count > 0 && query.count < found.size() ? found.subList(0, (int) query.count) : found;
+        int kept = query.count > 0 && query.count < found.size() ? (int) query.count : found.size();
+        boolean cutsTie = kept < found.size()
+                && area.isWithinRounding((found.get(kept).distance - found.get(kept - 1).distance) * area.unit());
+        if (query.destination >= 0 && (!isRepeatable || cutsTie || found.size() == enough)) {
+            // The last bits of a distance differ between servers, and ANY may find other members first.
+            database.effects().sendResult();
+        }
+        return found.subList(0, kept);
     }
 
     private static long rank(SortedSetValue members, long score) {

@@ -1,11 +1,13 @@
 package dev.huck.example.clone.command.geo;
 
+import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.KeySpec;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,6 +184,11 @@ final class GeoSearchOptions {
         if (any && count == 0) {
             throw new CommandException("ERR the ANY argument requires COUNT argument");
         }
+    }
+
+    /** Whether a follower could parse a number of the command differently. */
+    boolean mayHaveHexadecimalNumber() {
+        return IntStream.range(1, command.count()).anyMatch(at -> LongDouble.isHexadecimal(command.buffer(at)));
     }
 
     /** Returns the number of extra fields (distance, hash, coordinates) in the reply for each member. */

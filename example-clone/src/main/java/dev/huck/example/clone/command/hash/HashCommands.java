@@ -113,11 +113,20 @@ public final class HashCommands {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
         HashValue hash = database.hash(context, old);
+        // Followers can repeat a command that overwrites its fields whether or not they have expired.
+        boolean isRepeated =
+                database.effects().isRecordingRedis8(context) && !command.name().equals("hsetnx");
+        if (isRepeated) {
+            hash.ignoreChangedFields();
+        }
         long added = 0;
         for (int i = 1; i < command.count(); i += 2) {
             added += hash.put(command.bytes(i), command.bytes(i + 1)) ? 1 : 0;
         }
         database.store(context, key, old, hash);
+        if (isRepeated) {
+            database.effects().add(command);
+        }
         return added;
     }
 

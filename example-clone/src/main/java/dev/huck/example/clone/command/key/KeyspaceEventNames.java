@@ -72,6 +72,7 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
             "zpopmax");
 
     private static final Set<String> MOVING_COMMANDS = Set.of("lmove", "blmove", "rpoplpush", "brpoplpush", "smove");
+    private static final Set<String> COMPARISONS = Set.of("ifeq", "ifne", "ifdne");
     private static final Set<String> GENERIC_EVENTS = Set.of("expire", "persist", "copy_to", "restore");
 
     private final Command command;
@@ -153,7 +154,8 @@ public final class KeyspaceEventNames implements KeyspaceNotifier.EventNamer {
     private boolean keepsDeadline() {
         int firstOption = command.name().equals("msetex") ? 1 + 2 * (int) command.integer(0) : 2;
         for (int i = firstOption; i < command.count(); i++) {
-            if (command.is(i, "keepttl") && !(i > 2 && (command.is(i - 1, "ifeq") || command.is(i - 1, "ifne")))) {
+            if (command.is(i, "keepttl")
+                    && !(i > 2 && COMPARISONS.stream().anyMatch(command.string(i - 1)::equalsIgnoreCase))) {
                 return true;
             }
         }

@@ -23,6 +23,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code SORT}, which orders the elements of a collection by their own values or by the values of other keys. */
@@ -87,6 +89,7 @@ public final class SortCommand {
     private static final class SortOptions {
         private boolean descends;
         private boolean isText;
+        private boolean repeatsBy;
         private long offset;
         private long count = -1;
         private @Nullable SortPattern by;
@@ -106,6 +109,7 @@ public final class SortCommand {
                     options.offset = command.integer(++at);
                     options.count = command.integer(++at);
                 } else if (command.is(at, "by") && left >= 1) {
+                    options.repeatsBy = options.by != null;
                     options.by = new SortPattern(command.bytes(++at));
                 } else if (command.is(at, "get") && left >= 1) {
                     options.get.add(new SortPattern(command.bytes(++at)));
@@ -122,6 +126,11 @@ public final class SortCommand {
         /** Whether sorting is skipped, because the {@code BY} pattern gives all elements the same weight. */
         boolean keepsOrder() {
             return by != null && !by.hasWildcard();
+        }
+
+        /** Whether Redis may understand the patterns differently. */
+        boolean hasUnusualPatterns() {
+            return repeatsBy || (by != null && by.hasZeroByte()) || get.stream().anyMatch(SortPattern::hasZeroByte);
         }
 
         <T> List<T> limited(List<T> all) {
@@ -167,6 +176,9 @@ public final class SortCommand {
             return;
         }
         allocations.checkGrowth();
+        if (options.hasUnusualPatterns()) {
+            database.effects().sendResult();
+        }
         ListValue list = database.newList();
         found.forEach(result -> list.push(result == null ? EMPTY : result, false));
         int size = found.size();
@@ -213,7 +225,22 @@ public final class SortCommand {
         }
         Comparator<SortItem> order = options.isText ? SortItem.BY_TEXT : SortItem.BY_NUMBER;
         items.sort(options.descends ? order.reversed() : order);
+        if (options.store != null && database.effects().isRecording() && !isRepeatable(items, options)) {
+            database.effects().sendResult();
+        }
         return options.limited(items).stream().map(SortItem::element).toList();
+    }
+
+    /** Redis leaves the order of elements with the same text undefined, and not every server parses every number. */
+    private static boolean isRepeatable(List<SortItem> sorted, SortOptions options) {
+        if (!options.isText) {
+            return sorted.stream()
+                    .noneMatch(item -> (item.number != 0 && Math.abs(item.number) < Double.MIN_NORMAL)
+                            || (item.text != null && LongDouble.isHexadecimal(ByteBuffer.wrap(item.text))));
+        }
+        return IntStream.range(1, sorted.size())
+                .noneMatch(i -> Arrays.equals(sorted.get(i - 1).text, sorted.get(i).text)
+                        && !Arrays.equals(sorted.get(i - 1).element, sorted.get(i).element));
     }
 
     /** Returns the elements of a collection in their stored order. */

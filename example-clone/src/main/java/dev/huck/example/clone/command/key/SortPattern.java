@@ -1,6 +1,7 @@
 package dev.huck.example.clone.command.key;
 
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.ReadContext;
 import java.nio.ByteBuffer;
@@ -42,6 +43,11 @@ final class SortPattern {
         return star >= 0;
     }
 
+    /** Whether the pattern has a zero byte, at which Redis stops looking for the star and the arrow. */
+    boolean hasZeroByte() {
+        return find('\0', 0) >= 0;
+    }
+
     /** Looks up the value that the pattern names for an element. Returns null if the key or field does not exist. */
     byte @Nullable [] find(Database database, ReadContext context, byte[] element) {
         if (pattern.length == 1 && pattern[0] == '#') {
@@ -61,9 +67,14 @@ final class SortPattern {
         }
         if (end < pattern.length) {
             byte[] field = Arrays.copyOfRange(pattern, end + 2, pattern.length);
-            return value.kind() == StoredValue.DataType.HASH
-                    ? database.hash(context, value).get(field)
-                    : null;
+            if (value.kind() != StoredValue.DataType.HASH) {
+                return null;
+            }
+            HashValue hash = database.hash(context, value);
+            if (database.effects().isRecordingRedis8(context) && hash.isExpired(field)) {
+                database.effects().add("HDEL", key, field); // A follower that repeats the command would find the field.
+            }
+            return hash.get(field);
         }
         return value.kind() == StoredValue.DataType.STRING ? value.content() : null;
     }

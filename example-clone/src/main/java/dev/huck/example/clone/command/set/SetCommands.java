@@ -146,7 +146,9 @@ public final class SetCommands {
         popped.forEach(set::remove);
         if (!popped.isEmpty()) {
             database.store(context, key, old, KIND, set);
-            if (database.effects().isRecording()) {
+            if (set.size() == 0 && database.effects().isRecordingRedis8(context)) {
+                database.effects().describe("DEL", (Object) key);
+            } else if (database.effects().isRecording()) {
                 database.effects()
                         .describe(
                                 "SREM",

@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /** Commands that treat a string as a bitmap. Bit 0 is the most significant bit of the first byte. */
 public final class BitmapCommands {
@@ -52,7 +51,11 @@ public final class BitmapCommands {
                         KeySpec.range(3, -1, 1).access("RO", "access"))
                 .flags("denyoom")
                 .check(BitopOperator::of)
-                .help("Combines strings bit by bit into another one.", "AND|OR|XOR|NOT", "destkey", "key ..."));
+                .help(
+                        "Combines strings bit by bit into another one.",
+                        "AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE",
+                        "destkey",
+                        "key ..."));
     }
 
     /**
@@ -243,51 +246,6 @@ public final class BitmapCommands {
         reply.integer(isBeyond ? section.to : found);
     }
 
-    private enum BitopOperator {
-        AND,
-        OR,
-        XOR,
-        NOT;
-
-        static BitopOperator of(Command bitop) {
-            BitopOperator operation =
-                    switch (bitop.string(0).toLowerCase(Locale.ROOT)) {
-                        case "and" -> AND;
-                        case "or" -> OR;
-                        case "xor" -> XOR;
-                        case "not" -> NOT;
-                        default -> throw CommandException.syntax();
-                    };
-            if (operation == NOT && bitop.count() != 3) {
-                throw new CommandException("ERR BITOP NOT must be called with a single source key.");
-            }
-            return operation;
-        }
-
-        private byte apply(byte one, int other) {
-            return (byte)
-                    switch (this) {
-                        case AND -> one & other;
-                        case OR -> one | other;
-                        case XOR -> one ^ other;
-                        case NOT -> ~one;
-                    };
-        }
-
-        /** Combines the strings bit by bit. Shorter strings are padded with zeros. */
-        byte[] apply(List<byte[]> strings) {
-            int length =
-                    strings.stream().mapToInt(string -> string.length).max().orElse(0);
-            byte[] result = Arrays.copyOf(strings.get(0), length);
-            for (byte[] other : this == NOT ? strings : strings.subList(1, strings.size())) {
-                for (int i = 0; i < length; i++) {
-                    result[i] = apply(result[i], i < other.length ? other[i] : 0);
-                }
-            }
-            return result;
-        }
-    }
-
     private void bitOp(WriteContext context, Command command, Reply reply) {
         List<byte[]> sources = new ArrayList<>();
         CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
@@ -300,11 +258,15 @@ public final class BitmapCommands {
             longest = Math.max(longest, string.length);
         }
         database.memoryGuard().checkStringGrowth(0, longest);
-        byte[] result = BitopOperator.of(command).apply(sources);
+        BitopOperator operator = BitopOperator.of(command);
+        byte[] result = operator.apply(sources, longest);
         if (result.length == 0) {
             database.remove(context, command.bytes(1));
         } else {
             database.set(context, command.bytes(1), result);
+        }
+        if (database.effects().isRecordingRedis8(context)) {
+            new BitopEffects(database.effects(), command).describe(operator, result.length);
         }
         reply.integer(result.length);
     }

@@ -26,7 +26,10 @@ public final class ConditionalDeleteCommands {
                         KeySpec.at(1).access("RW", "delete", "variable_flags"))
                 .flags("fast")
                 .check(ConditionalDeleteCommands::checkDelex)
-                .help("Deletes a key if its value meets a condition.", "key", "[IFEQ value|IFNE value]"));
+                .help(
+                        "Deletes a key if its value meets a condition.",
+                        "key",
+                        "[IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]"));
         table.write("delifeq", arity(2), this::deleteIfEqual, spec -> spec.keys(
                         KeySpec.at(1).access("RM", "delete"))
                 .flags("fast")
@@ -42,11 +45,11 @@ public final class ConditionalDeleteCommands {
     private void delex(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue value = database.find(context, key);
-        boolean deletes = value != null && (command.count() == 1 || meetsCondition(value, command));
+        boolean deletes = value != null && (command.count() == 1 || meetsCondition(context, value, command));
         reply.integer(deletes && database.remove(context, key) ? 1 : 0);
     }
 
-    private static boolean meetsCondition(StoredValue value, Command delex) {
+    private static boolean meetsCondition(WriteContext context, StoredValue value, Command delex) {
         if (value.kind() != StoredValue.DataType.STRING) {
             throw new CommandException("ERR Key should be of string type if conditions are specified");
         }
@@ -54,12 +57,12 @@ public final class ConditionalDeleteCommands {
         if (comparison == null) {
             throw new CommandException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
         }
-        return comparison.holds(value.content(), delex.bytes(2));
+        return comparison.holds(context, value.content(), delex.bytes(2));
     }
 
     private void deleteIfEqual(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
-        boolean deletes = StringComparison.IFEQ.holds(database.string(context, key), command.bytes(1));
+        boolean deletes = StringComparison.IFEQ.holds(context, database.string(context, key), command.bytes(1));
         reply.integer(deletes && database.remove(context, key) ? 1 : 0);
     }
 }

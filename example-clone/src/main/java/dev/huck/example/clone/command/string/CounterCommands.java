@@ -51,6 +51,7 @@ public final class CounterCommands {
         table.write("incrbyfloat", arity(2), this::addFloat, spec -> spec.keys(1, 1, 1)
                 .flags("denyoom", "fast")
                 .help("Adds a floating-point number to the number at a key.", "key", "increment"));
+        new IncrexCommand(database).declare(table);
     }
 
     private void add(WriteContext context, Command command, Reply reply, long amount) {

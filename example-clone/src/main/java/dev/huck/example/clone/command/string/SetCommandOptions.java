@@ -5,6 +5,7 @@ import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ReadContext;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed options of {@code SET}, {@code MSETEX} or {@code GETEX}. */
@@ -94,13 +95,15 @@ final class SetCommandOptions {
     }
 
     /** Whether the conditions, such as {@code NX} or {@code IFEQ}, allow replacing a value; null for a missing key. */
-    boolean allowsReplacing(@Nullable StoredValue old) {
+    boolean allowsReplacing(ReadContext context, @Nullable StoredValue old) {
         if (old == null ? ifPresent : ifAbsent) {
             return false;
         }
         return comparison == null
                 || comparison.holds(
-                        old == null ? null : old.content(StoredValue.DataType.STRING), command.bytes(comparedIndex));
+                        context,
+                        old == null ? null : old.content(StoredValue.DataType.STRING),
+                        command.bytes(comparedIndex));
     }
 
     /** Whether the reply is the previous value ({@code GET}). */

@@ -25,7 +25,7 @@ public final class StringCommands {
         "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]"
     };
 
-    private static final String CONDITION = "[NX|XX|IFEQ value|IFNE value]";
+    private static final String CONDITION = "[NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]";
 
     private final Database database;
 
@@ -45,6 +45,9 @@ public final class StringCommands {
                 arity(1),
                 (context, command, reply) -> ReplyHelpers.bulkOrNil(reply, database.string(context, command.bytes(0))),
                 spec -> spec.keys(1, 1, 1).flags("fast").help("Returns the value of a key.", "key"));
+        table.read("digest", arity(1), this::digest, spec -> spec.keys(1, 1, 1)
+                .flags("fast")
+                .help("Returns the XXH3 hash of the value of a key, for IFDEQ and IFDNE.", "key"));
         table.write("getset", arity(2), this::getSet, spec -> spec.keys(1, 1, 1)
                 .flags("denyoom", "fast")
                 .help("Sets the value of a key and returns the old one.", "key", "value"));
@@ -129,7 +132,7 @@ public final class StringCommands {
             context.countLookup(old != null);
         }
         byte[] replied = options.returnsOld() && old != null ? old.content(StoredValue.DataType.STRING) : null;
-        boolean sets = options.allowsReplacing(old);
+        boolean sets = options.allowsReplacing(context, old);
         if (sets) {
             long kept = options.keepsDeadline() && old != null ? old.deadline() : deadline;
             database.set(context, key, new StoredValue(StoredValue.DataType.STRING, kept, command.bytes(1)));
@@ -138,6 +141,15 @@ public final class StringCommands {
             reply.ok();
         } else {
             ReplyHelpers.bulkOrNil(reply, replied);
+        }
+    }
+
+    private void digest(ReadContext context, Command command, Reply reply) {
+        byte[] value = database.string(context, command.bytes(0));
+        if (value == null) {
+            reply.nil();
+        } else {
+            reply.text(StringComparison.digest(value));
         }
     }
 
@@ -226,7 +238,7 @@ public final class StringCommands {
         SetCommandOptions options = SetCommandOptions.ofMsetex(command, end);
         long deadline = options.deadline(ExpiryIndex.now(context));
         for (int i = 1; i < end; i += 2) {
-            if (!options.allowsReplacing(database.peek(context, command.bytes(i)))) {
+            if (!options.allowsReplacing(context, database.peek(context, command.bytes(i)))) {
                 reply.integer(0);
                 return;
             }

@@ -4,8 +4,10 @@ import dev.huck.raft.api.CommandException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,15 @@ public final class LongDouble {
     public static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
 
     private static final LongDouble INFINITE = new LongDouble(null);
+    private static final LongDouble NEGATIVE_INFINITE = new LongDouble(null);
     private static final int PRECISION = 64;
     /** Every finite number is less than two to the power of this exponent. */
     private static final int MAX_EXPONENT = 16_384;
+
+    /** The largest finite number. */
+    public static final LongDouble MAX_VALUE = new LongDouble(
+            binary(BigInteger.ONE.shiftLeft(PRECISION).subtract(BigInteger.ONE), MAX_EXPONENT - PRECISION));
+
     /**
      * The number of decimal digits before the point in the largest number, and of zeros after the point in the
      * smallest.
@@ -49,6 +57,10 @@ public final class LongDouble {
         this.value = value;
     }
 
+    public static LongDouble of(long number) {
+        return new LongDouble(BigDecimal.valueOf(number));
+    }
+
     /**
      * Parses a number as C's {@code strtold} does.
      *
@@ -57,7 +69,7 @@ public final class LongDouble {
     public static LongDouble parse(byte[] text) {
         String number = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
         if (text.length <= MAX_TEXT_LENGTH && INFINITY.matcher(number).matches()) {
-            return INFINITE;
+            return number.startsWith("-") ? NEGATIVE_INFINITE : INFINITE;
         }
         BigDecimal exact = text.length > MAX_TEXT_LENGTH ? null : exact(number);
         if (exact == null) {
@@ -71,7 +83,7 @@ public final class LongDouble {
             throw notAFloat(); // The number is out of range.
         }
         LongDouble rounded = digits < -NEGLIGIBLE_LEADING_ZEROS ? ZERO : round(exact);
-        if (rounded == INFINITE) {
+        if (rounded.isInfinite()) {
             throw notAFloat();
         }
         return rounded;
@@ -96,6 +108,12 @@ public final class LongDouble {
         double nearest = exact.doubleValue();
         boolean fits = !Double.isInfinite(nearest) && (nearest != 0 || exact.signum() == 0);
         return fits || !strict ? nearest : Double.NaN;
+    }
+
+    /** Whether a valid number is written in hexadecimal, which Valkey refuses as a {@code double}. */
+    public static boolean isHexadecimal(ByteBuffer text) {
+        int at = text.hasRemaining() && (text.get(0) == '-' || text.get(0) == '+') ? 1 : 0;
+        return text.remaining() > at + 1 && text.get(at) == '0' && (text.get(at + 1) | 0x20) == 'x';
     }
 
     private static @Nullable BigDecimal exact(String number) {
@@ -127,11 +145,33 @@ public final class LongDouble {
 
     /** Returns the sum, or throws a {@code CommandException} if the sum is infinite. */
     public LongDouble plus(LongDouble other) {
-        LongDouble sum = value == null || other.value == null ? INFINITE : round(value.add(other.value));
-        if (sum == INFINITE) {
+        LongDouble sum = plusOrInfinite(other);
+        if (sum.isInfinite()) {
             throw new CommandException("ERR increment would produce NaN or Infinity");
         }
         return sum;
+    }
+
+    /** Returns the sum, which is infinite if it overflows or if one of the numbers is infinite. */
+    public LongDouble plusOrInfinite(LongDouble other) {
+        return value == null ? this : other.value == null ? other : round(value.add(other.value));
+    }
+
+    public LongDouble negate() {
+        return value != null ? new LongDouble(value.negate()) : this == INFINITE ? NEGATIVE_INFINITE : INFINITE;
+    }
+
+    /** Whether this number is greater than another. */
+    public boolean exceeds(LongDouble other) {
+        if (value == null || other.value == null) {
+            return this != other && (this == INFINITE || other == NEGATIVE_INFINITE);
+        }
+        return value.compareTo(other.value) > 0;
+    }
+
+    /** Converts a whole number that fits into a {@code long}. */
+    public long longValueExact() {
+        return Objects.requireNonNull(value).longValueExact();
     }
 
     public boolean isInfinite() {
@@ -157,6 +197,9 @@ public final class LongDouble {
         if (exact.signum() == 0) {
             return ZERO;
         }
+        if (exact.scale() == 0 && exact.unscaledValue().bitLength() <= PRECISION) {
+            return new LongDouble(exact);
+        }
         BigDecimal whole = exact.abs();
         BigInteger numerator = whole.scale() > 0 ? whole.unscaledValue() : whole.toBigIntegerExact();
         BigInteger denominator = BigInteger.TEN.pow(Math.max(0, whole.scale()));
@@ -166,7 +209,7 @@ public final class LongDouble {
             mantissa = quotient(numerator, denominator, ++exponent);
         }
         if (mantissa.bitLength() + exponent > MAX_EXPONENT) {
-            return INFINITE;
+            return exact.signum() < 0 ? NEGATIVE_INFINITE : INFINITE;
         }
         BigDecimal rounded = binary(mantissa, exponent);
         return new LongDouble(exact.signum() < 0 ? rounded.negate() : rounded);

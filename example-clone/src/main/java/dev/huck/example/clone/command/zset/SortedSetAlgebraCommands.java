@@ -12,6 +12,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -46,13 +47,14 @@ public final class SortedSetAlgebraCommands {
      * @param fields the members, with their scores if the input is a sorted set
      * @param weight the factor by which the scores are multiplied
      */
-    private record WeightedInput(CollectionFieldMap fields, boolean hasScores, double weight) {
+    private record WeightedInput(
+            CollectionFieldMap fields, boolean hasScores, double weight, ZsetAlgebraOptions options) {
         double score(byte[] bytes, int offset) {
             return ZsetAlgebraOptions.nanToZero(product(bytes, offset));
         }
 
         private double product(byte[] bytes, int offset) {
-            return weight * (hasScores ? ScoreCodec.decode(bytes, offset) : 1);
+            return options.product(weight, hasScores ? ScoreCodec.decode(bytes, offset) : 1);
         }
 
         /**
@@ -69,7 +71,8 @@ public final class SortedSetAlgebraCommands {
     /** A union, intersection or difference, which computes the result's members and scores from the inputs. */
     private interface SetOperation extends BiFunction<List<WeightedInput>, ZsetAlgebraOptions, Map<byte[], Double>> {}
 
-    private record CombinedMembers(List<SortedSetValue.ScoredMember> members, ZsetAlgebraOptions options) {}
+    private record CombinedMembers(
+            List<SortedSetValue.ScoredMember> members, ZsetAlgebraOptions options, List<Long> inputSizes) {}
 
     public void declare(CommandTable.Builder table) {
         table.group("sorted-set", "@sortedset");
@@ -109,14 +112,23 @@ public final class SortedSetAlgebraCommands {
         table.write(
                 name + "store",
                 atLeast(3),
-                (context, command, reply) -> reply.integer(
-                        sets.replace(context, command.bytes(0), combine(context, command, 1, operation).members)),
+                (context, command, reply) -> store(context, command, reply, operation),
                 spec -> spec.keys(
                                 KeySpec.at(1).access("OW", "update"),
                                 KeySpec.counted(2).access("RO", "access"))
                         .flags("denyoom")
                         .check(command -> ZsetAlgebraOptions.keys(command, 1))
                         .help("Stores " + what + ", and returns how many.", arguments.toArray(new String[0])));
+    }
+
+    private void store(WriteContext context, Command command, Reply reply, SetOperation operation) {
+        CombinedMembers result = combine(context, command, 1, operation);
+        reply.integer(sets.replace(context, command.bytes(0), result.members));
+        if (database.effects().isRecordingRedis8(context)
+                && !result.members.isEmpty()
+                && !command.name().equals("zdiffstore")) {
+            ZsetAlgebraEffects.describe(database.effects(), command, result.options, result.inputSizes);
+        }
     }
 
     private static void write(ReadContext context, Reply reply, CombinedMembers result) {
@@ -141,14 +153,17 @@ public final class SortedSetAlgebraCommands {
             StoredValue value = values.get(i);
             StoredValue.DataType kind = value == null ? StoredValue.DataType.ZSET : value.kind();
             sources.add(new WeightedInput(
-                    database.fields(value, kind), kind == StoredValue.DataType.ZSET, options.weight(i)));
+                    database.fields(value, kind), kind == StoredValue.DataType.ZSET, options.weight(i), options));
         }
         List<SortedSetValue.ScoredMember> members = new ArrayList<>();
         operation
                 .apply(sources, options)
                 .forEach((name, score) -> members.add(new SortedSetValue.ScoredMember(name, score)));
         members.sort(ORDER);
-        return new CombinedMembers(members, options);
+        return new CombinedMembers(
+                members,
+                options,
+                sources.stream().map(source -> source.fields.size()).toList());
     }
 
     /** Sorts the inputs by size. Redis adds scores in this order, and the rounding of the sum depends on the order. */

@@ -98,7 +98,18 @@ public final class SortedSetRangeCommands {
     private void store(WriteContext context, Command command, Reply reply) {
         ZrangeOptions options = ZrangeOptions.of(command, 1, null, null);
         SortedSetValue source = SortedSetCommands.find(database, context, command.bytes(1));
+        IndexRange ranks = database.effects().isRecordingRedis8(context) ? options.ranks(source) : null;
         reply.integer(sets.replace(context, command.bytes(0), options.of(source)));
+        if (ranks != null && ranks.count() > 0) {
+            database.effects().describe("ZRANGESTORE", command.bytes(0), command.bytes(1), ranks.from(), last(ranks));
+        } else {
+            database.effects().sendResult();
+        }
+    }
+
+    /** Followers get a range by its ranks, because servers disagree on a lexicographic range if the scores differ. */
+    private static long last(IndexRange ranks) {
+        return ranks.from() + ranks.count() - 1;
     }
 
     private void declareCount(CommandTable.Builder table, String name, ZsetRange.RangeType by, String help) {
@@ -133,6 +144,9 @@ public final class SortedSetRangeCommands {
         members.remove(range);
         if (range.count() > 0) {
             sets.store(context, key, old, members);
+            if (database.effects().isRecordingRedis8(context)) {
+                database.effects().describe("ZREMRANGEBYRANK", key, range.from(), last(range));
+            }
         }
         reply.integer(range.count());
     }

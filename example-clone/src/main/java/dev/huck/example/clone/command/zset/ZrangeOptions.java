@@ -82,12 +82,17 @@ final class ZrangeOptions {
         return withScores;
     }
 
-    List<SortedSetValue.ScoredMember> of(SortedSetValue members) {
+    /** Returns the ranks of the selected members, in ascending order. */
+    IndexRange ranks(SortedSetValue members) {
         IndexRange all = selection.resolve(members, isFromEnd());
         long left = offset < 0 ? 0 : Math.max(0, all.count() - offset);
         long count = limit < 0 ? left : Math.min(limit, left);
         long from = isFromEnd() ? all.from() + left - count : all.from() + all.count() - left;
-        List<SortedSetValue.ScoredMember> found = members.members(new IndexRange(from, count));
+        return new IndexRange(from, count);
+    }
+
+    List<SortedSetValue.ScoredMember> of(SortedSetValue members) {
+        List<SortedSetValue.ScoredMember> found = members.members(ranks(members));
         if (isFromEnd()) {
             Collections.reverse(found);
         }

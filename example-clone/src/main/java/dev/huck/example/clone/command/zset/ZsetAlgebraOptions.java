@@ -12,6 +12,12 @@ final class ZsetAlgebraOptions {
     private DoubleBinaryOperator aggregate = ZsetAlgebraOptions::sum;
     private boolean withScores;
     private long limit;
+    /** The index of the first weight; 0 if there are none. */
+    private int weightsIndex;
+
+    private boolean sums = true;
+    private boolean hasInexactProduct;
+    private boolean hasUndefinedProduct;
 
     private ZsetAlgebraOptions(int keys) {
         weights = new double[keys];
@@ -55,10 +61,12 @@ final class ZsetAlgebraOptions {
             for (int i = 0; i < weights.length; i++) {
                 weights[i] = ScoreCodec.parse(command.bytes(at + 1 + i), "ERR weight value is not a float");
             }
+            weightsIndex = at + 1;
             return 1 + weights.length;
         }
         if (hasWeights && rest >= 2 && command.is(at, "aggregate")) {
             aggregate = aggregate(command, at + 1);
+            sums = command.is(at + 1, "sum");
             return 2;
         }
         if (!command.name().endsWith("store") && command.is(at, "withscores")) {
@@ -92,6 +100,29 @@ final class ZsetAlgebraOptions {
 
     double weight(int key) {
         return weights[key];
+    }
+
+    /** Returns a weight as the client has written it. */
+    Object weightArgument(Command command, int key) {
+        return weightsIndex == 0 ? "1" : command.bytes(weightsIndex + key);
+    }
+
+    /** Multiplies a score by its weight, and notes whether the order of the inputs may matter. */
+    double product(double weight, double score) {
+        double product = weight * score;
+        hasUndefinedProduct |= Double.isNaN(product);
+        hasInexactProduct |= product != Math.rint(product) || Math.abs(product) * weights.length >= 0x1p53;
+        return product;
+    }
+
+    /** Whether infinity was multiplied by zero, which an intersection treats differently in its first input. */
+    boolean hasUndefinedProduct() {
+        return hasUndefinedProduct;
+    }
+
+    /** Whether scores were added that are not small integers, whose sums would be exact in any order. */
+    boolean hasRoundedSums() {
+        return sums && hasInexactProduct;
     }
 
     /** Combines two scores of the same member with the {@code AGGREGATE} function. */

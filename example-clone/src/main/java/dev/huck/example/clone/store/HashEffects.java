@@ -1,0 +1,99 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.ReadableBTree;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Describes the fields of a hash by their values and deadlines, because a follower still has the fields that have expired here. */
+public final class HashEffects {
+    /** A whole hash is sent in commands of about this size. */
+    private static final int BATCH_BYTES = 64 << 10;
+
+    private final ReplicationEffects effects;
+    private final byte[] key;
+    private final List<byte[]> stored = new ArrayList<>();
+    private final Map<Long, List<byte[]>> byDeadline = new TreeMap<>();
+    private final List<byte[]> persisted = new ArrayList<>();
+    private final List<byte[]> removed = new ArrayList<>();
+    private long storedBytes;
+
+    private HashEffects(ReplicationEffects effects, byte[] key) {
+        this.effects = effects;
+        this.key = key;
+    }
+
+    /** @param sendsEveryValue whether a field's value is also sent if only its TTL has changed, as in command version 5 */
+    static void describeChanges(ReplicationEffects effects, byte[] key, HashValue hash, boolean sendsEveryValue) {
+        HashEffects changes = new HashEffects(effects, key);
+        for (byte[] field : hash.changedFields()) {
+            byte[] value = hash.get(field);
+            long deadline = hash.deadline(field);
+            if (value == null) {
+                changes.removed.add(field);
+            } else if (sendsEveryValue || hash.hasNewValue(field)) {
+                changes.store(field, value, deadline);
+            } else if (deadline == ExpiryIndex.NONE) {
+                changes.persisted.add(field);
+            } else {
+                changes.expire(field, deadline);
+            }
+        }
+        changes.flush();
+    }
+
+    /** Replaces a key of the selected database with a hash, which takes little memory whatever its size. */
+    public static void addWhole(Database database, byte[] key, StoredValue hash) {
+        HashEffects fields = new HashEffects(database.effects(), key);
+        ReadableBTree elements = database.elements().entries();
+        fields.effects.add("DEL", (Object) key);
+        HashValue.visitStored(hash, elements, (field, marked, bytes, offset, length) -> {
+            long deadline = HashValue.storedDeadline(hash, elements, field);
+            fields.store(field, Arrays.copyOfRange(bytes, offset, offset + length), deadline);
+            if (fields.storedBytes >= BATCH_BYTES) {
+                fields.flush();
+            }
+            return true;
+        });
+        fields.flush();
+        if (hash.deadline() != ExpiryIndex.NONE) {
+            fields.effects.add("PEXPIREAT", key, hash.deadline());
+        }
+    }
+
+    private void store(byte[] field, byte[] value, long deadline) {
+        stored.add(field);
+        stored.add(value);
+        storedBytes += (long) field.length + value.length;
+        if (deadline != ExpiryIndex.NONE) {
+            expire(field, deadline);
+        }
+    }
+
+    private void expire(byte[] field, long deadline) {
+        byDeadline.computeIfAbsent(deadline, none -> new ArrayList<>()).add(field);
+    }
+
+    private void flush() {
+        add("HSET", stored);
+        byDeadline.forEach((deadline, fields) -> add("HPEXPIREAT", fields, deadline, "FIELDS", fields.size()));
+        add("HPERSIST", persisted, "FIELDS", persisted.size());
+        add("HDEL", removed);
+        byDeadline.clear();
+        storedBytes = 0;
+    }
+
+    private void add(String name, List<byte[]> words, Object... options) {
+        if (!words.isEmpty()) {
+            effects.add(
+                    name,
+                    Stream.of(List.of(key), List.of(options), words)
+                            .flatMap(List::stream)
+                            .toArray());
+            words.clear();
+        }
+    }
+}
