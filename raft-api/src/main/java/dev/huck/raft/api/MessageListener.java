@@ -17,7 +17,8 @@ public interface MessageListener {
 
     /**
      * Called when this node has loaded its state from a snapshot, and so has missed the messages that were published up
-     * to that snapshot. Read the state to find out what changed.
+     * to that snapshot; or when messages may have been dropped because they did not fit into the node's memory. Read the
+     * state to find out what changed.
      *
      * <p><b>Threading.</b> As for {@link #received}.
      */

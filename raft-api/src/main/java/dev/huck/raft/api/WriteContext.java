@@ -153,6 +153,17 @@ public interface WriteContext extends ReadContext {
     default void signalAll(byte[] topic) {}
 
     /**
+     * Whether a command is {@linkplain #await blocked} on a topic. A state machine can use this to skip work that only
+     * blocked commands need.
+     *
+     * @param topic the topic
+     * @return the same on every node; false only if no command is blocked on the topic
+     */
+    default boolean isAwaited(byte[] topic) {
+        return true;
+    }
+
+    /**
      * Sends a message to the clients that subscribe to a channel, on every node and in log order. A client that is not
      * connected misses the message.
      *

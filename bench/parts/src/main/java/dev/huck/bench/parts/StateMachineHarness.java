@@ -5,12 +5,15 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
+import dev.huck.raft.core.server.machine.PendingMessages;
+import dev.huck.raft.core.server.machine.PendingSignals;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.StateDigest;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -26,7 +29,12 @@ final class StateMachineHarness {
     private final Machine machine;
     private final WriteExecutor pass = new WriteExecutor(() -> "");
     private final RecordingApplier applier = new RecordingApplier();
-    private final AppliedWriteContext context = new AppliedWriteContext(message -> 0, SubscriberCountTable::new, null);
+    private final AppliedWriteContext context = new AppliedWriteContext(
+            message -> 0,
+            SubscriberCountTable::new,
+            null,
+            new PendingSignals(topic -> false),
+            new PendingMessages(message -> false, new SharedBudget(0)));
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;

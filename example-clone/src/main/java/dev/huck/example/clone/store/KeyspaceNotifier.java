@@ -23,11 +23,15 @@ public final class KeyspaceNotifier {
 
     private static final String DISPLAY_ORDER = ALL_CLASSES + "nKEm";
 
+    /** A command that changes more keys, as only {@code DEL} and {@code MSET} and their like do, sends its events in parts. */
+    private static final int MAX_CHANGED_KEYS = 4096;
+
     private final Database database;
     private @Nullable RunningWrite current;
 
     /** The running write command and the keys that it has changed so far. */
-    private record RunningWrite(Command command, Map<DatabaseKey, ChangedKey> changed) {}
+    private record RunningWrite(
+            Command command, Map<DatabaseKey, ChangedKey> changed, BiFunction<Command, EventSink, EventNamer> naming) {}
 
     private record DatabaseKey(int database, ByteBuffer name) {}
 
@@ -84,14 +88,14 @@ public final class KeyspaceNotifier {
                 return;
             }
             RunningWrite outer = current;
-            RunningWrite run = new RunningWrite(command, new LinkedHashMap<>());
+            RunningWrite run = new RunningWrite(command, new LinkedHashMap<>(), naming);
             current = run;
             try {
                 handler.run(context, command, reply);
             } finally {
                 current = outer;
             }
-            send(context, run, naming);
+            send(context, run);
         };
     }
 
@@ -100,9 +104,12 @@ public final class KeyspaceNotifier {
         RunningWrite run = current;
         if (run != null) {
             int number = database.selected();
-            run.changed.computeIfAbsent(
-                    new DatabaseKey(number, ByteBuffer.wrap(key)),
-                    none -> new ChangedKey(number, key, database.peek(context, key)));
+            DatabaseKey name = new DatabaseKey(number, ByteBuffer.wrap(key));
+            if (run.changed.size() >= MAX_CHANGED_KEYS && !run.changed.containsKey(name)) {
+                send(context, run);
+                run.changed.clear();
+            }
+            run.changed.computeIfAbsent(name, none -> new ChangedKey(number, key, database.peek(context, key)));
         }
     }
 
@@ -113,9 +120,9 @@ public final class KeyspaceNotifier {
         }
     }
 
-    private void send(WriteContext context, RunningWrite run, BiFunction<Command, EventSink, EventNamer> naming) {
+    private void send(WriteContext context, RunningWrite run) {
         int selected = database.selected();
-        EventNamer events = naming.apply(run.command, (kind, event, key) -> send(context, kind, event, key));
+        EventNamer events = run.naming.apply(run.command, (kind, event, key) -> send(context, kind, event, key));
         List<ChangedKey> changed = new ArrayList<>(run.changed.values());
         if (run.command.name().equals("move")) {
             sendMoveEvents(context, changed);

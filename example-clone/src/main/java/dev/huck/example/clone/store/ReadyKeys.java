@@ -13,11 +13,17 @@ import java.util.Map;
  * All keys that a woken command can use became ready in the same log entry.
  */
 public final class ReadyKeys {
+    /** Beyond this size of {@link #appeared}, only the keys on which a command is blocked are added. */
+    private static final long MAX_BYTES = 4 << 20;
+
+    private static final int KEY_OVERHEAD_BYTES = 128;
+
     /** The keys that became ready in the current log entry, each with its position in that order. */
     private final Map<ByteBuffer, Integer> appeared = new HashMap<>();
 
     private final Database database;
     private long index;
+    private long appearedBytes;
     private boolean inTransaction;
 
     public ReadyKeys(Database database) {
@@ -30,9 +36,19 @@ public final class ReadyKeys {
                 || kind == StoredValue.DataType.ZSET
                 || kind == StoredValue.DataType.STREAM) {
             resetForNewEntry(context);
-            appeared.putIfAbsent(ByteBuffer.wrap(topic(StoredValue.DataType.STRING, key)), appeared.size());
+            if ((appearedBytes < MAX_BYTES || isAwaited(context, key))
+                    && appeared.putIfAbsent(ByteBuffer.wrap(topic(StoredValue.DataType.STRING, key)), appeared.size())
+                            == null) {
+                appearedBytes += KEY_OVERHEAD_BYTES + key.length;
+            }
             signal(context, database.selected(), kind, key);
         }
+    }
+
+    private boolean isAwaited(WriteContext context, byte[] key) {
+        return context.isAwaited(topic(StoredValue.DataType.LIST, key))
+                || context.isAwaited(topic(StoredValue.DataType.ZSET, key))
+                || context.isAwaited(topic(StoredValue.DataType.STREAM, key));
     }
 
     /**
@@ -84,6 +100,7 @@ public final class ReadyKeys {
         if (context.index() != index) {
             index = context.index();
             appeared.clear();
+            appearedBytes = 0;
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ArchiveQueue {
     private static final int ENTRY_OVERHEAD_BYTES = 64;
+    private static final long MIN_TAKEN_BYTES = 1 << 20;
 
     private final long maxBytes;
     private final AtomicLong totalBytes;
@@ -88,11 +89,32 @@ final class ArchiveQueue {
         return entries.isEmpty() ? 0 : System.nanoTime() - oldestAddedAt;
     }
 
-    synchronized List<LogEntry> drain() {
-        List<LogEntry> all = new ArrayList<>(entries);
-        entries.clear();
-        totalBytes.addAndGet(-bytes);
-        bytes = 0;
-        return all;
+    /** Returns the index of the newest entry that was added. */
+    synchronized long lastIndex() {
+        return lastIndex;
+    }
+
+    /**
+     * Removes and returns the oldest entries, but only a small part of the limit. The limit does not count them any more, and
+     * each group keeps them for as long as the folder fails.
+     */
+    synchronized List<LogEntry> take() {
+        return take(Math.max(MIN_TAKEN_BYTES, maxBytes / 16));
+    }
+
+    synchronized void clear() {
+        take(Long.MAX_VALUE);
+    }
+
+    private List<LogEntry> take(long wantedBytes) {
+        List<LogEntry> taken = new ArrayList<>();
+        long takenBytes = 0;
+        while (!entries.isEmpty() && takenBytes < wantedBytes) {
+            takenBytes += size(entries.getFirst());
+            taken.add(entries.remove());
+        }
+        totalBytes.addAndGet(-takenBytes);
+        bytes -= takenBytes;
+        return taken;
     }
 }

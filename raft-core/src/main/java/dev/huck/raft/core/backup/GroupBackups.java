@@ -97,7 +97,7 @@ final class GroupBackups implements Backups {
 
     /** Gives up the entries that are still queued, so that they no longer count towards the node's limit. */
     void discardQueue() {
-        queue.drain();
+        queue.clear();
     }
 
     /** Whether the group's folder has been created. */

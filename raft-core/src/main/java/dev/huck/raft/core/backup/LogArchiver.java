@@ -90,8 +90,14 @@ final class LogArchiver {
         writeUnwritten();
         unwrittenSince = System.nanoTime() - queue.waitedNanos();
         hasUnwritten = true;
-        unwritten = queue.drain();
-        writeUnwritten();
+        long last = queue.lastIndex();
+        boolean hasMore = true;
+        while (hasMore) {
+            unwritten = queue.take();
+            hasMore =
+                    !unwritten.isEmpty() && unwritten.get(unwritten.size() - 1).index() < last;
+            writeUnwritten();
+        }
         hasUnwritten = false;
         ArchiveSegment current = segment;
         List<OutcomeRecord> outcomes = current == null ? List.of() : queue.drainOutcomes();

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.engine;
 
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ClientConnection;
 
 /** The connection through which the leader replies to a client that is connected to a follower. */
@@ -12,4 +13,7 @@ public interface ForwardedConnection extends ClientConnection {
      * @param command the blocked command's log index and ordinal, packed into one number
      */
     void notifyBlocked(long command);
+
+    /** Makes long replies count against a budget of the node until they are sent. Called before the first command. */
+    default void limitReplies(SharedBudget budget) {}
 }

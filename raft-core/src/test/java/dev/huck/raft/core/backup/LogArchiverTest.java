@@ -162,6 +162,22 @@ class LogArchiverTest {
     }
 
     @Test
+    void failingFolderLeavesMostEntriesInTheQueueWhichLimitsThem() throws IOException {
+        ArchiveQueue queue = new ArchiveQueue(16 << 20);
+        LogArchiver archiver = archiver(1, queue);
+        queue.add(entries(1, 1));
+        archiver.flush();
+        Path folder = ArchiveFolder.of(root, CLUSTER);
+        Path away = Files.move(folder, root.resolve("away"));
+        queue.add(entries(2, 60_000));
+        assertThrows(IOException.class, archiver::flush);
+        assertTrue(queue.isFilling());
+        Files.move(away, folder);
+        archiver.flush();
+        assertEquals(60_000, archiver.lastIndex());
+    }
+
+    @Test
     void retentionKeepsWhatTheWholePeriodNeedsAndForeignFiles() throws IOException {
         List<Path> deleted = List.of(archive(1, 1, 10), age(archive(3, 1, 12), 20), backup(5, 20));
         List<Path> kept = List.of(

@@ -100,6 +100,10 @@ public final class CommandProcessingFixture {
         this(new MemoryDisk(), null, null, null, Options.builder().build(), budget);
     }
 
+    public CommandProcessingFixture(ClientMemoryBudget budget, Supplier<Machine> machine) throws IOException {
+        this(new MemoryDisk(), machine, null, null, Options.builder().build(), budget);
+    }
+
     public CommandProcessingFixture(Disk disk) throws IOException {
         this(disk, null);
     }

@@ -35,7 +35,7 @@ public final class ExactlyOneReplyGuard implements Reply {
     public static final String TOO_LONG =
             "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
 
-    private static final String NO_MEMORY =
+    static final String NO_MEMORY =
             "NOREPLY done, but this node has no memory for the reply now: ask for less at once, or raise --memory-budget";
 
     private static final long OK_HASH = DeterministicHash.mix(DeterministicHash.mix(0, SIMPLE), "OK");

@@ -12,22 +12,34 @@ public final class OutputRecorder extends ReplyCodec {
     /** A reply of at most this length is never replaced by an error, even if the heap is full. */
     private static final int SHORT_REPLY_BYTES = 64 << 10;
 
+    /** Takes the place of {@link #SHORT_REPLY_BYTES} while the client's waiting replies exceed the node's budget. */
+    private static final int TINY_REPLY_BYTES = 1 << 10;
+
     private List<RecordedOutput> outputs = new ArrayList<>();
 
     /** The bytes of {@link #outputs}, which precede the bytes that the superclass holds. */
     private int collectedBytes;
 
     private long answers;
+    private int neverReplacedBytes = SHORT_REPLY_BYTES;
 
     public OutputRecorder() {
         super(true);
         limit(Long.MAX_VALUE, SHORT_REPLY_BYTES);
     }
 
+    /** Sets whether the client has so much output waiting that even its short replies must fit into the budget. */
+    public void setOverBudget(boolean isOver) {
+        neverReplacedBytes = isOver ? TINY_REPLY_BYTES : SHORT_REPLY_BYTES;
+        limit(Long.MAX_VALUE, neverReplacedBytes);
+    }
+
     /** Records what the writer writes as messages that answer no command. */
     public void push(Runnable writer) {
         collect(RecordedOutput.Type.REPLY);
+        limit(Long.MAX_VALUE, Integer.MAX_VALUE); // An error can't take the place of a message.
         writer.run();
+        limit(Long.MAX_VALUE, neverReplacedBytes);
         collect(RecordedOutput.Type.PUSH);
     }
 

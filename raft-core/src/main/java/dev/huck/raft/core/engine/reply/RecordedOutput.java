@@ -58,6 +58,11 @@ public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
         return type == Type.REPLY || type == Type.TAKEOVER;
     }
 
+    /** Whether this output is sent although the client has not asked for it. */
+    public boolean isMessage() {
+        return type == Type.PUSH || type == Type.INVALIDATION;
+    }
+
     /** Returns the bytes that this output counts for in flow control. */
     public long cost() {
         return OVERHEAD_BYTES + (long) bytes.length;

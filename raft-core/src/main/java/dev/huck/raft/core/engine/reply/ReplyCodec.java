@@ -1,7 +1,9 @@
 package dev.huck.raft.core.engine.reply;
 
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.BudgetReservation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -65,6 +67,8 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
     private boolean isLastReplaced;
     private long maxBytes = Integer.MAX_VALUE;
     private long guaranteedBytes = Integer.MAX_VALUE;
+    /** The memory of the reply that is being written; null if no budget limits it. */
+    private @Nullable BudgetReservation memory;
 
     /**
      * Creates an encoder for replies that are stored or read by older nodes: errors of the state machine are encoded
@@ -95,6 +99,11 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
         // The margin keeps the byte count from overflowing when short replies follow.
         maxBytes = Math.min(limitBytes, Integer.MAX_VALUE - (1 << 24));
         guaranteedBytes = neverReplacedBytes;
+    }
+
+    /** Also replaces a reply, unless it is one of the short ones, if a budget of the node has no room for it. */
+    public void limit(SharedBudget budget) {
+        memory = new BudgetReservation(budget, 0);
     }
 
     /** Whether the last complete reply was replaced by an error. */
@@ -192,7 +201,7 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
             replaceWithError(beyondLimit());
         }
         if (replacementError == null && needed > bytes.length) {
-            resize(Math.max(needed, Math.min(2L * bytes.length, Math.max(maxBytes, guaranteedBytes))), needed);
+            grow(needed);
         }
         if (replacementError == null) {
             arguments.accept(ByteBuffer.wrap(bytes).position(length).put((byte) type));
@@ -210,6 +219,18 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
                 + " counting 64 bytes for each element): ask for less";
     }
 
+    private void grow(long needed) {
+        long capacity = Math.max(needed, Math.min(2L * bytes.length, Math.max(maxBytes, guaranteedBytes)));
+        if (memory != null && needed > guaranteedBytes) {
+            capacity = Math.max(needed, Math.min(capacity, memory.maxBytes()));
+            if (!memory.tryResize(capacity)) {
+                replaceWithError(ExactlyOneReplyGuard.NO_MEMORY);
+                return;
+            }
+        }
+        resize(capacity, needed);
+    }
+
     private void resize(long capacity, long needed) {
         try {
             bytes = Arrays.copyOf(bytes, Math.toIntExact(capacity));
@@ -223,8 +244,15 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
 
     private void replaceWithError(String error) {
         replacementError = error;
+        freeBuffer();
+    }
+
+    private void freeBuffer() {
         bytes = EMPTY;
         length = 0;
+        if (memory != null) {
+            memory.resize(0);
+        }
     }
 
     private void endReply() {
@@ -365,8 +393,7 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
         while (completeBytes > mark) {
             completeBytes -= complete.remove(complete.size() - 1).length;
         }
-        bytes = EMPTY;
-        length = 0;
+        freeBuffer();
         calls = 0;
         missingElements = 1;
         replacementError = null;

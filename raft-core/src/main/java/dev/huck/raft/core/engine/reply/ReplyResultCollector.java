@@ -23,6 +23,21 @@ public final class ReplyResultCollector implements ReplySink {
 
     private int at;
 
+    private final long maxReplyBytes;
+    // The current reply: its position, its size, and the number of its elements that are still missing.
+    private int start;
+    private long replyBytes;
+    private long missingElements;
+
+    public ReplyResultCollector() {
+        this(Long.MAX_VALUE);
+    }
+
+    /** @param maxReplyBytes the size beyond which a reply is replaced by an error */
+    public ReplyResultCollector(long maxReplyBytes) {
+        this.maxReplyBytes = maxReplyBytes;
+    }
+
     private record AggregateHeader(int elements) {}
 
     private record StateMachineError(Result.Error error) {}
@@ -41,6 +56,7 @@ public final class ReplyResultCollector implements ReplySink {
             results.add(failure ? new Answer(answer.result(), Answer.Outcome.ANSWERED) : answer);
         }
         written.clear();
+        missingElements = 0;
         return results;
     }
 
@@ -124,11 +140,34 @@ public final class ReplyResultCollector implements ReplySink {
         bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    private void add(Object item, int length) {
+        if (missingElements == 0) {
+            start = written.size();
+            replyBytes = 0;
+        }
+        missingElements =
+                Math.max(1, missingElements) - 1 + (item instanceof AggregateHeader header ? header.elements : 0);
+        replyBytes += BYTES_PER_ITEM + (long) length;
+        if (replyBytes <= maxReplyBytes) {
+            store(item, length);
+            return;
+        }
+        written.subList(start, written.size()).clear();
+        if (missingElements == 0) {
+            store(new Result.Error(ExactlyOneReplyGuard.TOO_LONG), 0);
+        }
+    }
+
+    @Override
+    public boolean isLastCut() {
+        return replyBytes > maxReplyBytes;
+    }
+
     /**
      * Rewind marks need only approximate sizes. The sum saturates, so two marks could only coincide beyond two
      * gigabytes.
      */
-    private void add(Object item, int length) {
+    private void store(Object item, int length) {
         if (written.size() == bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * bytes.length);
         }
@@ -143,6 +182,7 @@ public final class ReplyResultCollector implements ReplySink {
 
     @Override
     public void rewind(int mark) {
+        missingElements = 0;
         while (mark() > mark) {
             written.remove(written.size() - 1);
         }

@@ -117,6 +117,7 @@ public final class LocalGroupConnection implements GroupConnection {
     @Override
     public void close() {
         channel.closed();
+        output.end();
         onClose.accept(this);
     }
 }

@@ -2,10 +2,12 @@ package dev.huck.raft.core.group.connection;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.internal.ShardPortClient;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.BudgetReservation;
 import dev.huck.raft.core.engine.reply.OutputRecorder;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
@@ -17,16 +19,28 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The connection that a group's {@link GroupChannel} writes to when its client uses several groups. */
+/**
+ * The connection that a group's {@link GroupChannel} writes to when its client uses several groups. Output that the client has
+ * not consumed counts against a budget of the node, because writes and messages can't wait for the client as reads do.
+ */
 public final class RecordingConnection implements ClientConnection, SingleReplyConnection, ShardPortClient {
     private final ClientDescription client;
     private final GroupConnection.Listener listener;
     private final OutputRecorder recorder = new OutputRecorder();
     private final AtomicLong unconsumedBytes = new AtomicLong();
+    /** Guarded by itself. */
+    private final BudgetReservation memory;
+
+    private volatile boolean isEnded;
+    /** Used by the thread that currently may write replies. */
+    private boolean hasMissedMessages;
+
     private volatile @Nullable GroupChannel handler;
     private volatile @Nullable ConnectionSettings settings;
 
-    public RecordingConnection(ClientDescription client, GroupConnection.Listener listener) {
+    public RecordingConnection(ClientDescription client, GroupConnection.Listener listener, SharedBudget budget) {
+        this.memory = new BudgetReservation(budget, GroupConnection.WINDOW_BYTES);
+        recorder.limit(budget);
         this.client = client;
         this.listener = listener;
     }
@@ -49,7 +63,23 @@ public final class RecordingConnection implements ClientConnection, SingleReplyC
     /** Counts output as consumed, and returns whether the connection has thereby become writable. */
     boolean consumed(long bytes) {
         long left = unconsumedBytes.addAndGet(-bytes);
+        if (left + bytes > GroupConnection.WINDOW_BYTES) {
+            updateMemory();
+        }
         return left < GroupConnection.WINDOW_BYTES && left + bytes >= GroupConnection.WINDOW_BYTES;
+    }
+
+    /** Releases the memory of the output that the client has not consumed. */
+    void end() {
+        isEnded = true;
+        updateMemory();
+    }
+
+    /** Returns false if the unconsumed output has grown beyond the budget. */
+    private boolean updateMemory() {
+        synchronized (memory) {
+            return memory.resize(isEnded ? 0 : unconsumedBytes.get());
+        }
     }
 
     @Override
@@ -91,14 +121,22 @@ public final class RecordingConnection implements ClientConnection, SingleReplyC
 
     private void deliver(List<RecordedOutput> outputs) {
         GroupChannel writer = handler;
-        if (writer == null || outputs.isEmpty()) {
+        if (writer == null || outputs.isEmpty() || hasMissedMessages) {
             return;
         }
         long cost = 0;
         for (RecordedOutput output : outputs) {
             cost += output.cost();
         }
-        unconsumedBytes.addAndGet(cost);
+        long before = unconsumedBytes.getAndAdd(cost);
+        boolean fits = before + cost <= GroupConnection.WINDOW_BYTES || updateMemory();
+        boolean isOverBudget = !fits && before > GroupConnection.WINDOW_BYTES;
+        recorder.setOverBudget(isOverBudget);
+        if (isOverBudget && outputs.stream().anyMatch(RecordedOutput::isMessage)) {
+            hasMissedMessages = true;
+            close();
+            return;
+        }
         listener.received(outputs, writer.highestIndexShown(), writer.hasConnectionState());
     }
 

@@ -25,7 +25,8 @@ public final class ReplicaEndpoint implements GroupEndpoint {
             long groupId, ClientDescription client, long seenIndex, GroupConnection.Listener listener) {
         synchronized (this) {
             if (server != null) {
-                RecordingConnection output = new RecordingConnection(client, listener);
+                RecordingConnection output = new RecordingConnection(
+                        client, listener, server.context().budget().replies());
                 GroupChannel handler =
                         GroupChannel.open(output, server.context(), server.runner(), client.isTrusted(), seenIndex);
                 LocalGroupConnection connection = new LocalGroupConnection(handler, output, this::remove);

@@ -153,7 +153,7 @@ public final class ClientOutput {
             if (!isClosed) {
                 batch.writeTo(client);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             LOG.warn("can't send replies to {}; closing its connection", client.remote(), e);
             close();
         }

@@ -99,7 +99,8 @@ public final class GroupRoute {
     /** Connects this route permanently to the default group's channel, and returns that connection. */
     public LocalGroupConnection connectHome(GroupChannel channel, Consumer<RecordingConnection> switcher) {
         Link home = new Link(null);
-        RecordingConnection recording = new RecordingConnection(context.client(), home);
+        RecordingConnection recording = new RecordingConnection(
+                context.client(), home, channel.context().budget().replies());
         LocalGroupConnection connection = new LocalGroupConnection(channel, recording, closed -> {});
         home.connection = connection;
         link = home;

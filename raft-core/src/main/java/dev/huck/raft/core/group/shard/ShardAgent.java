@@ -92,7 +92,7 @@ public final class ShardAgent {
         canDropDuplicates = directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL;
         if (term != seenTerm) {
             seenTerm = term;
-            replica.runner().execute(messages::resendIfNewLeader);
+            replica.runner().execute(messages::forward);
         }
         if (term == 0 || !group.isReady() || !copy.isIdle()) {
             return;

@@ -38,6 +38,7 @@ public final class ClientCounters {
     /** The rate of bytes sent to clients. State machine thread only. */
     public final RateSampler outputRate;
 
+    private volatile LongUnaryOperator share = limit -> limit;
     private volatile LongSupplier trackingLimit = () -> maxTrackedKeys == 0 ? Long.MAX_VALUE : maxTrackedKeys;
     private final Set<Runnable> shardWakers = ConcurrentHashMap.newKeySet();
 
@@ -67,9 +68,15 @@ public final class ClientCounters {
      */
     public Runnable shareWith(ClientCounters node, LongUnaryOperator share, Runnable wake) {
         slowLog.redirectTo(node.slowLog);
+        this.share = share;
         trackingLimit = () -> share.applyAsLong(node.trackingLimit());
         node.shardWakers.add(wake);
         return () -> node.shardWakers.remove(wake);
+    }
+
+    /** Returns this group's share of a limit of its node; only shards divide a limit. */
+    public long shareOf(long limit) {
+        return share.applyAsLong(limit);
     }
 
     /** Returns the most keys that this group may track. */

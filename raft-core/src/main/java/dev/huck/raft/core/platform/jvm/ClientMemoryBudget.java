@@ -10,12 +10,36 @@ public final class ClientMemoryBudget extends SharedBudget {
     /** The maximum memory that one connection may use before the node stops reading from it. */
     public static final long MAX_CONNECTION_BYTES = 16L << 20;
 
+    private final SharedBudget replies;
+    private final SharedBudget messages;
+
     public ClientMemoryBudget(long limit) {
         super(limit);
+        replies = new SharedBudget(limit);
+        messages = new SharedBudget(limit / 2);
     }
 
     private ClientMemoryBudget(ClientMemoryBudget whole) {
         super(whole);
+        replies = new SharedBudget(whole.replies) {};
+        messages = new SharedBudget(whole.messages) {};
+    }
+
+    /** Returns the separate budget for long replies on their way from a group to another node or to a client's router. */
+    public SharedBudget replies() {
+        return replies;
+    }
+
+    /** Returns the separate budget for published messages that are not yet delivered, which never causes a refusal. */
+    public SharedBudget messages() {
+        return messages;
+    }
+
+    /** Releases all that a replica's view has counted. */
+    void close() {
+        closeView();
+        replies.closeView();
+        messages.closeView();
     }
 
     /** Returns a view for a replica, which may stop while it has unanswered commands. */

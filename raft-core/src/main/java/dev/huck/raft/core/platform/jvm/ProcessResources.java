@@ -97,7 +97,7 @@ public record ProcessResources(
 
     /** Ends the remaining threads and unlocks the directory for the next node. Call after {@link #stop}. */
     public void close() {
-        budget.closeView();
+        budget.close();
         environment.close();
     }
 }

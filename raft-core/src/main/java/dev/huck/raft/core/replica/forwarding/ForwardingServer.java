@@ -3,6 +3,7 @@ package dev.huck.raft.core.replica.forwarding;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.engine.ForwardedClient;
@@ -49,6 +50,8 @@ public final class ForwardingServer {
 
     /** The consistency levels by their code on the wire, which is the list index; so the order must not change. */
     static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
+
+    private static final SharedBudget UNLIMITED = new SharedBudget(Long.MAX_VALUE);
 
     private final NodeEnvironment environment;
     private final Raft raft;
@@ -111,6 +114,8 @@ public final class ForwardingServer {
         /** The sequence number of the last command that was reported to the follower as blocked. */
         private long lastReportedBlocked = -1;
 
+        private SharedBudget replyBudget = UNLIMITED;
+
         FollowerConnection(FollowerLink link, long number) {
             this.link = link;
             this.number = number;
@@ -131,7 +136,14 @@ public final class ForwardingServer {
         }
 
         @Override
+        public void limitReplies(SharedBudget budget) {
+            replyBudget = budget;
+            replies.limit(budget);
+        }
+
+        @Override
         public void flush() {
+            long bytes = replies.mark();
             List<ForwardedReply> answers = new ArrayList<>();
             for (byte[] reply : replies.take()) {
                 Long sequence = sequenceNumbers.poll();
@@ -141,7 +153,9 @@ public final class ForwardingServer {
                 answers.add(new ForwardedReply(sequence, client.highestIndexShown(), reply));
             }
             if (!answers.isEmpty()) {
+                replyBudget.account(0, bytes);
                 eventLoop.execute(() -> {
+                    replyBudget.account(bytes, 0);
                     answers.forEach(link.blockedReplies::answered);
                     answer(link, answers);
                 });

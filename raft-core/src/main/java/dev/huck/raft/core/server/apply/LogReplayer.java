@@ -2,17 +2,20 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.RecordedOutcomes;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
+import dev.huck.raft.core.server.machine.PendingMessages;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.machine.WriteExecutor;
@@ -42,15 +45,17 @@ public final class LogReplayer {
         this.state = state;
         this.writes = new WriteExecutor(() -> state.clients().schemas().recorded());
         Authenticator authenticator = new Authenticator(Optional.empty(), state::users, () -> 0, () -> 0);
+        SharedBudget none = new SharedBudget(0); // Nothing receives replies or messages.
         CommittedCommandRunner runner = new CommittedCommandRunner(
-                state, writes, message -> 0, new ApplyTimeAclChecker(state, nodeCommands, authenticator));
+                state, writes, message -> 0, new ApplyTimeAclChecker(state, nodeCommands, authenticator), none);
         BlockedCommandWaker waker = new BlockedCommandWaker(
                 state,
                 (blocked, within, mayBlock) ->
                         runner.retryBlocked(blocked, within, mayBlock, runner.discardingGuard(), null),
                 unblocked -> {},
                 new SubscriptionRegistry());
-        this.executor = new EntryExecutor(state, writes, runner.newContext(), waker, (call, context) -> {
+        AppliedWriteContext reused = runner.newContext(new PendingMessages(message -> false, none));
+        this.executor = new EntryExecutor(state, writes, reused, waker, (call, context) -> {
             ordinal = context.ordinal();
             context.observer().begin(false);
             runner.run(call, context, null, runner.discardingGuard(), null);

@@ -18,6 +18,7 @@ import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
+import dev.huck.raft.core.server.machine.PendingMessages;
 import dev.huck.raft.core.server.machine.ProposedWriteSender;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
@@ -98,8 +99,9 @@ final class StateMachineComponents {
         CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.counters().slowLog, state, env);
         dispatcher = new ReplicationRequestDispatcher(
                 pending, tickScheduler, metrics, state, replicator, inbox, env, options, self);
-        keyTracker = new KeyTracker(
-                state, this::push, shared.counters()::trackingLimit, env.memoryBudget(options.memoryBudgetBytes()) / 2);
+        long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
+        keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
+                .shareOf(trackingBytes));
         ReadExecutor reads =
                 new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, keyTracker, options);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), replicator, env::nanoTime, inbox);
@@ -114,7 +116,8 @@ final class StateMachineComponents {
                 state,
                 executor,
                 message -> subscriptions.count(message.channel(), message.isSharded()),
-                new ApplyTimeAclChecker(state, shared.nodeCommands(), shared.authenticator()));
+                new ApplyTimeAclChecker(state, shared.nodeCommands(), shared.authenticator()),
+                shared.host().budget().replies());
         WriteResponder writes = new WriteResponder(
                 commands, replyScheduler, reads, dispatcher, times, elementRestorer, deliveryAcks, keyTracker);
         BlockedCommandWaker wakeups =
@@ -124,7 +127,8 @@ final class StateMachineComponents {
         awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
         entries = new EntryApplier(
                 state,
-                commands.newContext(),
+                commands.newContext(new PendingMessages(
+                        subscriptions::hasReceiver, shared.host().budget().messages())),
                 writes,
                 dispatcher,
                 times,

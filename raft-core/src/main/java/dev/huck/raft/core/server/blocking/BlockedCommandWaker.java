@@ -2,11 +2,11 @@ package dev.huck.raft.core.server.blocking;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.WakeSignal;
 import dev.huck.raft.core.server.machine.BlockedCommand;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
+import dev.huck.raft.core.server.machine.PendingMessages.Numbered;
+import dev.huck.raft.core.server.machine.PendingSignals.WakeSignal;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
@@ -50,8 +50,8 @@ public final class BlockedCommandWaker {
     /** Processes the pending signals and messages of the last command, and those of the commands that it wakes. */
     public void processEffects(AppliedWriteContext context) throws StateMachineFault {
         while (context.hasPendingEffects()) {
-            for (PublishedMessage message = context.nextMessage(); message != null; message = context.nextMessage()) {
-                subscriptions.publish(context.index(), message);
+            for (Numbered next = context.nextMessage(); next != null; next = context.nextMessage()) {
+                subscriptions.publish(next.message(), context.index(), next.ordinal());
             }
             WakeSignal signal = context.nextSignal();
             if (signal != null) {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * completed outside the lock, because their callbacks may send further commands.
  */
 public final class LocalClient implements InternalClient {
+    /** Without a limit, a long reply would fill the heap, and any thread could then fail. */
+    private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     private static final Answer BUSY =
             refusal("BUSY too many commands of this client are in progress; nothing was done, try again");
     private static final Answer CLOSED = refusal("CLUSTERDOWN the client or its node is closed; nothing was done");
@@ -340,7 +343,7 @@ public final class LocalClient implements InternalClient {
     }
 
     private final class InProcessConnection implements ClientConnection, SingleReplyConnection {
-        private final ReplyResultCollector replies = new ReplyResultCollector();
+        private final ReplyResultCollector replies = new ReplyResultCollector(MAX_REPLY_BYTES);
 
         @Override
         public String remote() {

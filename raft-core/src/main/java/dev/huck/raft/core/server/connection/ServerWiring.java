@@ -63,7 +63,7 @@ public final class ServerWiring implements ConnectedClients {
         AclLog denials = inherited == null ? new AclLog() : inherited.log();
         Authenticator own = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos, denials);
         Authenticator authenticator = Objects.requireNonNullElse(inherited, own);
-        PubSubService pubSub = new PubSubService(this::execute);
+        PubSubService pubSub = new PubSubService(this::execute, host.budget().limit() / 4);
         this.context = new SharedConnectionContext(
                 replicator,
                 cluster,
@@ -155,6 +155,7 @@ public final class ServerWiring implements ConnectedClients {
 
     @Override
     public ForwardedClient openRemote(ForwardedConnection connection, long term) {
+        connection.limitReplies(context.budget().replies());
         return new GroupChannel(connection, context, runner, ClientKind.INTERNAL, term, null);
     }
 

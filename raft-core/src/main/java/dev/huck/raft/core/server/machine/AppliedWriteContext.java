@@ -7,7 +7,6 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -49,25 +48,11 @@ public final class AppliedWriteContext implements WriteContext {
     private @Nullable Supplier<List<Command>> pushBackWrites;
     private @Nullable Command deliveryAck;
 
-    private final ArrayDeque<WakeSignal> signals = new ArrayDeque<>();
-    private final ArrayDeque<PublishedMessage> messages = new ArrayDeque<>();
+    private final PendingSignals signals;
+    private final PendingMessages messages;
     private final ToIntFunction<PublishedMessage> subscribers;
     private final Supplier<SubscriberCountTable> clusterCounts;
     private final @Nullable ApplyTimeAclChecker permissions;
-
-    /**
-     * A request to retry the commands that are blocked on a topic: either in order until a command stays blocked, or
-     * all of them.
-     */
-    public record WakeSignal(ByteBuffer topic, boolean all) {}
-
-    /** A pub/sub message for an ordinary channel or for a Redis Cluster shard channel. */
-    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record PublishedMessage(byte[] channel, byte[] content, boolean isSharded, @Nullable MessageSource source) {
-        public PublishedMessage(byte[] channel, byte[] content, boolean isSharded) {
-            this(channel, content, isSharded, null);
-        }
-    }
 
     /**
      * Creates a context for a running node.
@@ -79,7 +64,11 @@ public final class AppliedWriteContext implements WriteContext {
     public AppliedWriteContext(
             ToIntFunction<PublishedMessage> subscribers,
             Supplier<SubscriberCountTable> clusterCounts,
-            @Nullable ApplyTimeAclChecker permissions) {
+            @Nullable ApplyTimeAclChecker permissions,
+            PendingSignals signals,
+            PendingMessages messages) {
+        this.signals = signals;
+        this.messages = messages;
         this.clusterCounts = clusterCounts;
         this.permissions = permissions;
         this.subscribers = subscribers;
@@ -104,6 +93,7 @@ public final class AppliedWriteContext implements WriteContext {
         entryStamp = stamp;
         seed = entrySeed;
         nanos = last;
+        messages.beginEntry();
     }
 
     /** Moves the context to the entry's command with the given ordinal. */
@@ -152,20 +142,16 @@ public final class AppliedWriteContext implements WriteContext {
 
     /** Discards the signals and messages of a command that blocks, because a blocked command must have no effect. */
     void discardEffects(int earlierSignals, int earlierMessages) {
-        while (signals.size() > earlierSignals) {
-            signals.removeLast();
-        }
-        while (messages.size() > earlierMessages) {
-            messages.removeLast();
-        }
+        signals.rewind(earlierSignals);
+        messages.rewind(earlierMessages);
     }
 
-    int signals() {
-        return signals.size();
+    int markSignals() {
+        return signals.mark();
     }
 
-    int messages() {
-        return messages.size();
+    int markMessages() {
+        return messages.mark();
     }
 
     /** Whether the last command has blocked. */
@@ -200,19 +186,19 @@ public final class AppliedWriteContext implements WriteContext {
     }
 
     /** Removes and returns the next signal; null if no signal remains. */
-    public @Nullable WakeSignal nextSignal() {
+    public PendingSignals.@Nullable WakeSignal nextSignal() {
         return signals.poll();
     }
 
     /** Removes and returns the next message; null if no message remains. */
-    public @Nullable PublishedMessage nextMessage() {
+    public PendingMessages.@Nullable Numbered nextMessage() {
         return messages.poll();
     }
 
     /** Discards all pending signals and messages, because the state machine has failed. */
     public void abandon() {
         signals.clear();
-        messages.clear();
+        messages.rewind(0);
     }
 
     @Override
@@ -269,12 +255,17 @@ public final class AppliedWriteContext implements WriteContext {
 
     @Override
     public void signal(byte[] topic) {
-        signals.add(new WakeSignal(copy(topic), false));
+        signals.add(topic, false);
     }
 
     @Override
     public void signalAll(byte[] topic) {
-        signals.add(new WakeSignal(copy(topic), true));
+        signals.add(topic, true);
+    }
+
+    @Override
+    public boolean isAwaited(byte[] topic) {
+        return signals.isAwaited(topic);
     }
 
     @Override
@@ -298,7 +289,7 @@ public final class AppliedWriteContext implements WriteContext {
             guard.nodeLocalInteger(receivers(sent));
         } else {
             // A session or a script may store this reply, so it must not depend on the node.
-            reply.integer(clusterCounts.get().receivers(sent.channel, sent.isSharded));
+            reply.integer(clusterCounts.get().receivers(sent.channel(), sent.isSharded()));
         }
     }
 
@@ -306,7 +297,7 @@ public final class AppliedWriteContext implements WriteContext {
     int receivers(PublishedMessage message) {
         SubscriberCountTable counts = clusterCounts.get();
         return counts.isEnabled()
-                ? counts.receivers(message.channel, message.isSharded)
+                ? counts.receivers(message.channel(), message.isSharded())
                 : subscribers.applyAsInt(message);
     }
 

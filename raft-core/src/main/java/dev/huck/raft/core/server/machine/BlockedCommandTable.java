@@ -53,6 +53,11 @@ public final class BlockedCommandTable {
         return bytes;
     }
 
+    /** Whether a command is blocked on the topic. */
+    public boolean isAwaited(ByteBuffer topic) {
+        return !all.isEmpty() && byTopic.containsKey(topic);
+    }
+
     public boolean contains(CommandPosition id) {
         return all.containsKey(id);
     }

@@ -3,10 +3,10 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,21 +22,25 @@ public final class CommittedCommandRunner {
     private final ApplyTimeAclChecker permissions;
     private final ExactlyOneReplyGuard discardingGuard = new ExactlyOneReplyGuard(() -> {});
 
+    /** @param replyBudget limits the replies that are recorded for a client session */
     public CommittedCommandRunner(
             ReplicatedState state,
             WriteExecutor executor,
             ToIntFunction<PublishedMessage> subscribers,
-            ApplyTimeAclChecker permissions) {
+            ApplyTimeAclChecker permissions,
+            SharedBudget replyBudget) {
         this.permissions = permissions;
         this.state = state;
         this.executor = executor;
-        this.engineCommands = new InternalLogCommands(executor);
+        this.engineCommands = new InternalLogCommands(executor, replyBudget);
         this.subscribers = subscribers;
     }
 
     /** Creates the context for the commands that this runner executes. */
-    public AppliedWriteContext newContext() {
-        return new AppliedWriteContext(subscribers, state::subscriberCounts, permissions);
+    public AppliedWriteContext newContext(PendingMessages messages) {
+        PendingSignals signals =
+                new PendingSignals(topic -> state.blockedCommands().isAwaited(topic));
+        return new AppliedWriteContext(subscribers, state::subscriberCounts, permissions, signals, messages);
     }
 
     /** Returns the reply writer for commands whose client is not connected to this node. */

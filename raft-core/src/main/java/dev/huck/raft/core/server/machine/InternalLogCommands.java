@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
@@ -15,14 +16,15 @@ import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.server.acl.AclRuleException;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.Latin1Strings;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import dev.huck.raft.core.server.session.SessionTable;
 import dev.huck.raft.core.server.session.SessionTable.ExecuteCommand;
 import dev.huck.raft.core.server.session.SessionTable.RejectCommand;
 import dev.huck.raft.core.server.session.SessionTable.RepeatReply;
 import dev.huck.raft.core.server.session.SessionTable.SessionVerdict;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -41,13 +43,22 @@ public final class InternalLogCommands {
      */
     public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
 
+    /** The channel under which a gap is in the log. */
+    private static final byte[] GAP_CHANNEL = "__huck__:gap".getBytes(StandardCharsets.US_ASCII);
+
     private final WriteExecutor executor;
     private final ReplyCodec recorded = new ReplyCodec();
     private final ExactlyOneReplyGuard recording = new ExactlyOneReplyGuard(this::recordInternalError);
 
-    /** @param executor runs the state machine's commands that are wrapped in a session */
-    public InternalLogCommands(WriteExecutor executor) {
+    /**
+     * Creates the commands of one replica.
+     *
+     * @param executor runs the state machine's commands that are wrapped in a session
+     * @param replyBudget limits the replies to those commands
+     */
+    public InternalLogCommands(WriteExecutor executor, SharedBudget replyBudget) {
         this.executor = executor;
+        recorded.limit(replyBudget);
     }
 
     /** Returns the internal command that cancels a blocked command whose client has disconnected. */
@@ -84,28 +95,34 @@ public final class InternalLogCommands {
         return Command.of(SessionTag.ENGINE, sharded ? "spublish" : "publish", channel, message);
     }
 
-    /** Like {@link #publish(byte[], byte[], boolean)}, for a shard's message, which may be sent twice. Needs protocol 5. */
-    public static Command publish(PublishedMessage message, MessageSource source) {
+    /**
+     * Like {@link #publish(byte[], byte[], boolean)}, for a shard's message, which has a source and may be sent twice. Needs
+     * protocol 5. A gap has a negative term, so earlier releases take it for a duplicate, and have the same result.
+     */
+    public static Command publish(PublishedMessage message) {
+        MessageSource source = Objects.requireNonNull(message.source());
         return Command.of(
                 SessionTag.ENGINE,
                 message.isSharded() ? "spublish" : "publish",
-                message.channel(),
-                message.content(),
+                message.isGap() ? GAP_CHANNEL : message.channel(),
+                message.isGap() ? message.channel() : message.content(),
                 source.group(),
-                source.term(),
+                message.isGap() ? -source.term() : source.term(),
                 source.index(),
                 source.ordinal());
     }
 
     private static PublishedMessage messageOf(Command publish) {
-        return new PublishedMessage(
-                publish.bytes(1),
-                publish.bytes(2),
-                publish.is(0, "spublish"),
-                publish.count() == 3
-                        ? null
-                        : new MessageSource(
-                                publish.integer(3), publish.integer(4), publish.integer(5), publish.integer(6)));
+        PublishedMessage message = new PublishedMessage(publish.bytes(1), publish.bytes(2), publish.is(0, "spublish"));
+        if (publish.count() == 3) {
+            return message;
+        }
+        long term = publish.integer(4);
+        MessageSource source =
+                new MessageSource(publish.integer(3), Math.abs(term), publish.integer(5), publish.integer(6));
+        return term < 0
+                ? new PublishedMessage(message.content(), new byte[0], false, source, true)
+                : message.withSource(source);
     }
 
     /** Whether a command was built by {@link #publish}, on any node. */

@@ -233,8 +233,8 @@ public final class WriteExecutor {
     private static void runBlocking(
             WriteHandler writer, Command argument, AppliedWriteContext context, ExactlyOneReplyGuard reply)
             throws IOException {
-        int signals = context.signals();
-        int messages = context.messages();
+        int signals = context.markSignals();
+        int messages = context.markMessages();
         context.markBlockingCommand();
         writer.run(context, argument, reply);
         if (context.isBlocked()) {

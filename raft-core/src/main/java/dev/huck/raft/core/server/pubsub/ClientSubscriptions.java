@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.PublishedMessage;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.nio.ByteBuffer;
@@ -236,7 +236,7 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
 
     @Override
     public void onMessagesMissed() {
-        replies.abort();
+        replies.hangUp(); // Closing takes a while, and no later message may be sent meanwhile.
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.huck.raft.core.server.pubsub;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.RedisClusterNode;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.PublishedMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -24,13 +24,9 @@ public record ClusterPortFilter(RedisClusterNode node, Supplier<GroupDirectory> 
 
     private static byte @Nullable [] keyOfEvent(PublishedMessage message) {
         byte[] channel = message.channel();
-        if (startsWith(channel, KEYSPACE)) {
+        if (SubscriptionRegistry.startsWith(channel, KEYSPACE)) {
             return Arrays.copyOfRange(channel, KEYSPACE.length, channel.length);
         }
-        return startsWith(channel, KEYEVENT) ? message.content() : null;
-    }
-
-    private static boolean startsWith(byte[] channel, byte[] prefix) {
-        return channel.length >= prefix.length && Arrays.equals(channel, 0, prefix.length, prefix, 0, prefix.length);
+        return SubscriptionRegistry.startsWith(channel, KEYEVENT) ? message.content() : null;
     }
 }

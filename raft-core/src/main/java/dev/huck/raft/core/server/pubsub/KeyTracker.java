@@ -31,7 +31,7 @@ public final class KeyTracker implements KeyListener {
     private final CurrentStateMachineHolder state;
     private final ClientSubscriptions.MessageSender sender;
     private final LongSupplier maxKeys;
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
     private final TrackingTable table = new TrackingTable();
     private final Map<ReplyQueue, TrackingClient> clients = new LinkedHashMap<>();
     private final Map<String, Set<TrackingClient>> clientsByPrefix = new LinkedHashMap<>();
@@ -45,13 +45,13 @@ public final class KeyTracker implements KeyListener {
 
     /**
      * @param maxKeys returns the maximum number of tracked keys
-     * @param maxBytes the maximum memory of the tracked keys, and also of the unsent invalidations
+     * @param maxBytes returns the maximum memory of the tracked keys, and also of the unsent invalidations
      */
     public KeyTracker(
             CurrentStateMachineHolder state,
             ClientSubscriptions.MessageSender sender,
             LongSupplier maxKeys,
-            long maxBytes) {
+            LongSupplier maxBytes) {
         this.state = state;
         this.sender = sender;
         this.maxKeys = maxKeys;
@@ -174,7 +174,7 @@ public final class KeyTracker implements KeyListener {
     /** Invalidates the oldest keys while the table is too large. */
     public void enforceLimits() {
         long max = maxKeys.getAsLong();
-        while (table.keys() > max || table.bytes() > maxBytes) {
+        while (table.keys() > 0 && (table.keys() > max || table.bytes() > maxBytes.getAsLong())) {
             invalidateReaders(table.oldestKey(), null);
         }
     }
@@ -218,7 +218,7 @@ public final class KeyTracker implements KeyListener {
 
     private void addInvalidation(TrackingClient client, String group, String key) {
         clientsToNotify.add(client);
-        if (unsentBytes > maxBytes) {
+        if (unsentBytes > maxBytes.getAsLong()) {
             client.invalidateAll();
         } else if (client.invalidate(group, key)) {
             unsentBytes += UNSENT_KEY_OVERHEAD_BYTES + key.length();

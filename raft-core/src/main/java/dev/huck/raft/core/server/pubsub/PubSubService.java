@@ -5,6 +5,7 @@ import dev.huck.raft.api.internal.HostPort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, unless stated otherwise.
  */
 public final class PubSubService {
+    /** The approximate memory of a queued {@code MONITOR} line apart from its text, in bytes. */
+    private static final int LINE_OVERHEAD_BYTES = 128;
+
     private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
     private final Executor machineThread;
+    private final long maxQueuedLineBytes;
+    private final AtomicLong queuedLineBytes = new AtomicLong();
     private volatile boolean monitored;
     private volatile boolean isRemoved;
     private volatile PubSubService scriptMonitors = this;
     private @Nullable HostPort lastLeader;
 
-    public PubSubService(Executor machineThread) {
+    /** @param maxQueuedLineBytes the maximum memory of the {@code MONITOR} lines that wait for the state machine thread */
+    public PubSubService(Executor machineThread, long maxQueuedLineBytes) {
+        this.maxQueuedLineBytes = maxQueuedLineBytes;
         this.machineThread = machineThread;
     }
 
@@ -63,9 +71,22 @@ public final class PubSubService {
         scriptMonitors = home;
     }
 
-    /** Sends a line that describes a command to all {@code MONITOR} clients. */
+    /**
+     * Sends a line that describes a command to all {@code MONITOR} clients, or disconnects them if too many lines are waiting.
+     * A script's lines wait until the script has ended.
+     */
     public void sendToMonitors(String line) {
-        machineThread.execute(() -> subscriptions.sendToMonitors(line));
+        if (queuedLineBytes.get() > maxQueuedLineBytes) {
+            monitored = false;
+            machineThread.execute(subscriptions::disconnectMonitors);
+            return;
+        }
+        long bytes = LINE_OVERHEAD_BYTES + (long) line.length();
+        queuedLineBytes.addAndGet(bytes);
+        machineThread.execute(() -> {
+            queuedLineBytes.addAndGet(-bytes);
+            subscriptions.sendToMonitors(line);
+        });
     }
 
     /**

@@ -5,14 +5,15 @@ import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.server.machine.AppliedWriteContext.PublishedMessage;
 import dev.huck.raft.core.server.machine.MessageSource;
+import dev.huck.raft.core.server.machine.PublishedMessage;
 import dev.huck.raft.core.server.machine.SubscriberCounts;
 import dev.huck.raft.core.server.machine.SubscriptionKey;
 import dev.huck.raft.core.server.machine.SubscriptionType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,16 +71,11 @@ public final class SubscriptionRegistry implements SubscriberCounts {
      * must not be delivered twice.
      */
     private long deliveredIndex;
-    /**
-     * The number of delivered messages of the next entry, and the number of its messages that the current attempt to
-     * apply it has published.
-     */
+    /** The ordinal of the last delivered message of the next entry. */
     private int deliveredInEntry;
 
-    private int publishedInEntry;
-
     private Consumer<SubscriptionKey> onCountChanged = key -> {};
-    private PublicationListener onPublished = (message, index, ordinal) -> {};
+    private @Nullable PublicationListener onPublished;
 
     /** The source of each shard's last delivered message, by the id of its group. Thread-safe. */
     private final Map<Long, MessageSource> lastDelivered = new ConcurrentHashMap<>();
@@ -150,21 +146,66 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         }
     }
 
-    /** Delivers a message that a committed command has published, unless the message was delivered before a rebuild. */
-    public void publish(long index, PublishedMessage message) {
-        if (index <= deliveredIndex || ++publishedInEntry <= deliveredInEntry) {
+    /** Whether anything on this node would receive a message. */
+    public boolean hasReceiver(PublishedMessage message) {
+        return onPublished != null
+                || message.source() != null
+                || listeners.containsKey(ByteBuffer.wrap(message.channel()))
+                || count(message.channel(), message.isSharded()) > 0;
+    }
+
+    /**
+     * Delivers a message that a committed command has published, unless the message was delivered before a rebuild.
+     *
+     * @param ordinal the message's number among those of its entry
+     */
+    public void publish(PublishedMessage message, long index, int ordinal) {
+        if (index <= deliveredIndex || ordinal <= deliveredInEntry) {
             return;
         }
-        deliveredInEntry = publishedInEntry;
+        deliveredInEntry = ordinal;
         MessageSource source = message.source();
-        if (source != null) {
-            if (isDelivered(source)) {
-                return;
-            }
+        if (source != null && !isDelivered(source)) {
             lastDelivered.put(source.group(), source);
+        } else if (source != null && !message.isGap()) {
+            return; // A gap is no duplicate, because later messages may have overtaken it.
         }
-        send(message);
-        onPublished.onPublished(message, index, publishedInEntry);
+        if (message.isGap()) {
+            reportGap(message.channel());
+        } else {
+            send(message);
+        }
+        if (onPublished != null) {
+            onPublished.onPublished(message, index, ordinal);
+        }
+    }
+
+    /** Tells all who may have missed a message to a channel with the given prefix. */
+    private void reportGap(byte[] prefix) {
+        Set<Subscriber> affected = new LinkedHashSet<>();
+        all.forEach((kind, names) -> names.forEach((name, subscribers) -> {
+            Glob pattern = kind == SubscriptionType.PATTERN ? patterns.get(name) : null;
+            if (pattern == null
+                    ? startsWith(bytes(name), prefix)
+                    : startsWith(pattern.prefix(), prefix) || startsWith(prefix, pattern.prefix())) {
+                affected.addAll(subscribers);
+            }
+        }));
+        if (!affected.isEmpty()) {
+            LOG.warn(
+                    "closing {} subscribers, which may have missed messages: publish less at once, or raise --memory-budget",
+                    affected.size());
+        }
+        affected.forEach(Subscriber::onMessagesMissed);
+        listeners.forEach((name, some) -> {
+            if (startsWith(bytes(name), prefix)) {
+                some.forEach(each -> notifyListener(each, MessageListener::missed));
+            }
+        });
+    }
+
+    static boolean startsWith(byte[] channel, byte[] prefix) {
+        return channel.length >= prefix.length && Arrays.equals(channel, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     /** Whether this node has delivered a shard's message, or a later one. Thread-safe. */
@@ -217,7 +258,6 @@ public final class SubscriptionRegistry implements SubscriberCounts {
 
     /** Records that all commands of an entry have run. */
     public void applied(long index) {
-        publishedInEntry = 0;
         if (index > deliveredIndex) {
             deliveredIndex = index;
             deliveredInEntry = 0;
@@ -231,7 +271,6 @@ public final class SubscriptionRegistry implements SubscriberCounts {
      * @param index the index of the last entry that the snapshot covers
      */
     public void onStateReplaced(long index) {
-        publishedInEntry = 0;
         if (index > deliveredIndex) {
             applied(index);
             disconnectSubscribers();
@@ -313,6 +352,11 @@ public final class SubscriptionRegistry implements SubscriberCounts {
 
     public void removeMonitor(Subscriber monitor) {
         monitors.remove(monitor);
+    }
+
+    /** Disconnects all {@code MONITOR} clients, because they have missed lines. */
+    void disconnectMonitors() {
+        List.copyOf(monitors).forEach(Subscriber::onMessagesMissed);
     }
 
     /** Sends a line that describes a client's command to all {@code MONITOR} clients. */
