@@ -39,6 +39,7 @@ import dev.huck.example.clone.command.stream.StreamClaimCommands;
 import dev.huck.example.clone.command.stream.StreamCommands;
 import dev.huck.example.clone.command.stream.StreamDeleteCommands;
 import dev.huck.example.clone.command.stream.StreamPendingEntryCommands;
+import dev.huck.example.clone.command.stream.StreamTimers;
 import dev.huck.example.clone.command.stream.XgroupCommands;
 import dev.huck.example.clone.command.stream.XinfoCommands;
 import dev.huck.example.clone.command.stream.XreadCommand;
@@ -102,6 +103,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     private final ScriptCommands scripts;
     private final KeyEvictor eviction;
     private final PopRedelivery redelivery;
+    private final StreamTimers streamTimers;
     private final HeapSizeProposer heapSize;
     private final GrantedMemory memory;
     private final RedisImportCommands imports;
@@ -136,6 +138,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
         replication = new ReplicationCommands(database, stream, imports, readOnly);
         exports = new RdbSyncCommand(database, scripts, stream);
         redelivery = new PopRedelivery(database);
+        streamTimers = new StreamTimers(database, readyKeys);
         memory = new GrantedMemory(database, eviction, heap);
         sharding = new CloneSharding(database, scripts, memory, imports);
         shardCheck = new ShardCheckCommands(database, sharding::isShared, ClientTransaction::firstWatchedKey);
@@ -303,7 +306,9 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
         if (eviction.isDue()) {
             return 0;
         }
-        long expiry = imports.isActive() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
+        long expiry = imports.isActive()
+                ? Long.MAX_VALUE
+                : Math.min(database.nextTick(), Math.min(redelivery.nextTick(), streamTimers.nextTick()));
         return Math.min(expiry, stream.nextTick());
     }
 
@@ -341,6 +346,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
             if (!imports.isActive()) {
                 database.tick(context);
                 redelivery.tick(context);
+                streamTimers.tick(context);
             }
             eviction.evict(context);
         });

@@ -109,6 +109,28 @@ class BlockingStreamReadsTest {
     }
 
     @Test
+    void readerBlockedWithClaimGetsAnEntryThatBecomesIdleWithoutAnyWrite() throws Exception {
+        ask("XGROUP CREATE s g 0 MKSTREAM");
+        CompletableFuture<Result> first = sendAndAwaitBlocked("XREADGROUP GROUP g a BLOCK 0 STREAMS s >");
+        CompletableFuture<Result> second = sendAndAwaitBlocked("XREADGROUP GROUP g b BLOCK 0 CLAIM 200 STREAMS s >");
+        ask("XADD s 1 f v");
+        assertEquals("s 1-0 f v", answer(first));
+        assertTrue(Long.parseLong(answer(second).replaceAll("s 1-0 f v (\\d+) 1", "$1")) >= 200);
+    }
+
+    @Test
+    void readerBlockedWithClaimNoticesForcedAndReleasedEntries() throws Exception {
+        ask("XADD s 1 f v", "XGROUP CREATE s g $");
+        String read = "XREADGROUP GROUP g b BLOCK 0 CLAIM 100000000 STREAMS s >";
+        CompletableFuture<Result> reader = sendAndAwaitBlocked(read);
+        ask("XCLAIM s g a 0 1 FORCE IDLE 99999900 RETRYCOUNT 4");
+        assertTrue(answer(reader).matches("s 1-0 f v 1\\d{8} 4"), answer(reader));
+        reader = sendAndAwaitBlocked(read);
+        ask("XNACK s g FAIL IDS 1 1");
+        assertTrue(answer(reader).matches("s 1-0 f v \\d+ 5"), answer(reader));
+    }
+
+    @Test
     void dollarMeansTheLastIdAtTheTimeTheReaderBlocked() throws Exception {
         ask("XADD s 5 f old");
         CompletableFuture<Result> reader = sendAndAwaitBlocked("XREAD BLOCK 0 STREAMS other s $ $");

@@ -35,6 +35,9 @@ class NewerServersIT {
             """
             XADD once IDMP producer first * f v
             XGROUP CREATE once g 0
+            XADD released 1 f v
+            XGROUP CREATE released g 0
+            XNACK released g FAIL IDS 1 1 FORCE
             """;
 
     /**
@@ -94,11 +97,14 @@ class NewerServersIT {
             XDELEX jobs DELREF IDS 1 3
             XACK jobs g 1
             XADD jobs ACKED MAXLEN ~ 1 LIMIT 500 5 f v
+            XREADGROUP GROUP g c COUNT 2 CLAIM 0 STREAMS jobs >
+            XNACK jobs g FATAL IDS 1 5
+            XCFGSET jobs IDMP-MAXSIZE 7
             """;
 
     private static final String NOT_IN_REDIS = "DELIFEQ .*";
     private static final String NOT_IN_VALKEY =
-            "(INCREX|BITOP|DELEX|XDELEX) .*|.* (IFNE|IFDEQ|IFDNE|IDMP|IDMPAUTO|KEEPREF|ACKED)\\b.*|HSETEX .* KEEPTTL";
+            "(INCREX|BITOP|DELEX|XDELEX|XNACK|XCFGSET) .*|.* (CLAIM|IFNE|IFDEQ|IFDNE|IDMP|IDMPAUTO|KEEPREF|ACKED)\\b.*|HSETEX .* KEEPTTL";
 
     @TempDir
     Path folder;

@@ -65,8 +65,8 @@ class RdbFileTest {
                 "it is damaged: a field with an invalid expiry time (key 'h' of database 2)",
                 refusal("'VALKEY080' fe 02 16 01'h' 01 01'f' 01'v' feffffffffffffff"));
         assertTrue(refusal("'REDIS0014' 1c 01'a'").contains("can't keep an array"));
-        assertTrue(refusal("'REDIS0014' 1b 01's' 00 00 0000 0000 0000 00 01 01'g' 0000 00 00 00 01")
-                .contains("XNACK"));
+        assertTrue(refusal("'REDIS0014' 1b 01's' 00 00 0000 0000 0000 00 00 00 01 00 00 00")
+                .contains("inconsistent stream"));
         assertTrue(refusal("'REDIS0099'").contains("format 99"));
         assertTrue(refusal("'*2 $6 SELECT'").contains("does not begin as a dump"));
     }

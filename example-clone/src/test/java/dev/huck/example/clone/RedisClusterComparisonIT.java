@@ -242,7 +242,7 @@ class RedisClusterComparisonIT {
         List<Command> transaction = new ArrayList<>(List.of(Command.of("MULTI")));
         while (transaction.size() < 4) {
             Command command = nextCommand(shard);
-            if (!ReplyComparison.LOOSELY_COMPARED.contains(command.name())
+            if (!ReplyComparison.isLooselyCompared(command)
                     && !command.name().matches("function|script")
                     && !isRefusedWhenQueued(command)) {
                 transaction.add(command);

@@ -1,9 +1,9 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ReplyComparison.LOOSELY_COMPARED;
 import static dev.huck.example.clone.ReplyComparison.comparable;
 import static dev.huck.example.clone.ReplyComparison.isByLex;
 import static dev.huck.example.clone.ReplyComparison.isKnownToDiffer;
+import static dev.huck.example.clone.ReplyComparison.isLooselyCompared;
 import static dev.huck.example.clone.ReplyComparison.isNearlySameTime;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -170,7 +170,7 @@ class RedisComparisonIT {
             if (isKnownToDiffer(command)) {
                 continue;
             }
-            if (client.inTransaction && (LOOSELY_COMPARED.contains(command.name()) || isByLex(command))) {
+            if (client.inTransaction && (isLooselyCompared(command) || isByLex(command))) {
                 // Loosely compared replies and lexicographic ranges can't be normalized inside the reply to EXEC.
                 continue;
             }

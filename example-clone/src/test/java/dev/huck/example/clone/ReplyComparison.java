@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /** What may differ between the replies of the clone and of a real Redis to a random command. */
 final class ReplyComparison {
     /** The commands whose replies are normalized before they are compared. */
-    static final Set<String> LOOSELY_COMPARED = Set.of(
+    private static final Set<String> LOOSELY_COMPARED = Set.of(
             "expiretime",
             "hexpiretime",
             "hgetall",
@@ -40,9 +40,12 @@ final class ReplyComparison {
             "zrandmember",
             "zscan");
 
-    private static final String FIELDS_OF_REDIS_8 = "\\$(idmp-.*|[ip]ids-.*|nacked-count)";
-
     private ReplyComparison() {}
+
+    static boolean isLooselyCompared(Command command) {
+        return LOOSELY_COMPARED.contains(command.name())
+                || (command.name().equals("xreadgroup") && words(command).contains("CLAIM"));
+    }
 
     static boolean isKnownToDiffer(Command command) {
         int cursor = command.name().equals("scan") ? 0 : 1;
@@ -98,24 +101,9 @@ final class ReplyComparison {
             case "spop", "srandmember", "hrandfield", "zrandmember" ->
                 reply.get(0).startsWith("$") ? List.of("a member") : reply.subList(0, 1);
             case "randomkey" -> reply.get(0).equals("null") ? reply : List.of("a key");
-            case "xinfo", "xpending" -> withoutTimes(withoutFieldsOfRedis8(reply));
+            case "xinfo", "xpending", "xreadgroup" -> withoutTimes(reply);
             default -> reply;
         };
-    }
-
-    /** Removes the fields that describe {@code XADD IDMP} and {@code XNACK}, and the lengths that include them. */
-    private static List<String> withoutFieldsOfRedis8(List<String> reply) {
-        List<String> rest = new ArrayList<>();
-        for (int i = 0; i < reply.size(); i++) {
-            String next = i + 1 < reply.size() ? reply.get(i + 1) : "";
-            String previous = i > 0 ? reply.get(i - 1) : "";
-            if (!next.matches("\\$(length|name)")
-                    && !reply.get(i).matches(FIELDS_OF_REDIS_8)
-                    && !previous.matches(FIELDS_OF_REDIS_8)) {
-                rest.add(reply.get(i));
-            }
-        }
-        return rest;
     }
 
     /** Masks delivery times, consumer seen times and the size of the radix tree, which only Redis has. */

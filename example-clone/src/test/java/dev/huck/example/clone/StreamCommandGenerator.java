@@ -28,6 +28,8 @@ final class StreamCommandGenerator {
     /** A duration in milliseconds that is longer than any test. */
     private static final long LONG_AGO = 100_000_000;
 
+    private static final long FUTURE = 9_000_000_000_000L;
+
     private final RandomGenerator random;
     private final boolean mayDependOnClock;
     /** The approximate highest ID, near which new IDs are generated. */
@@ -48,7 +50,7 @@ final class StreamCommandGenerator {
         String key = key();
         String group = key + " " + group();
         String consumer = group + " " + consumer();
-        return switch (random.nextInt(32)) {
+        return switch (random.nextInt(38)) {
             case 0, 1, 2, 3, 4, 5, 6 ->
                 "xadd " + key + maybe(8, "NOMKSTREAM") + maybe(8, trim()) + " " + newId() + " f v" + maybe(2, "g 1");
             case 7 -> "xtrim " + key + " " + trim();
@@ -57,7 +59,8 @@ final class StreamCommandGenerator {
             case 10 -> "xrevrange " + key + " " + bound("+") + " " + bound("-") + count();
             case 11 -> "xread" + count() + block() + streams(any("$", "+"));
             case 12, 13, 14, 15 ->
-                "xreadgroup GROUP " + group() + " " + consumer() + count() + block() + maybe(8, "NOACK") + streams(">");
+                "xreadgroup GROUP " + group() + " " + consumer() + count() + block() + maybe(3, "CLAIM " + idle())
+                        + maybe(8, "NOACK") + streams(">");
             case 16 -> any("xack " + group + ids(), "xackdel " + group + policy() + countedIds());
             case 17 -> "xpending " + group + pendingRange();
             case 18 -> "xpending " + group;
@@ -71,10 +74,34 @@ final class StreamCommandGenerator {
             case 30 ->
                 "xsetid " + key + " " + any(id(), top + "-5") + maybe(3, "ENTRIESADDED " + any("0", "40", "-1"))
                         + maybe(3, "MAXDELETEDID " + id());
+            case 31, 32 ->
+                "xnack " + group + " " + any("SILENT", "FAIL", "FAIL", "FATAL", "LOUD") + countedIds()
+                        + maybe(5, "RETRYCOUNT " + any("0", "7", "-1")) + maybe(2, "FORCE");
+            case 33, 34, 35, 36 -> idempotent();
             default ->
                 random.nextInt(3) > 0
                         ? "xlen " + key
                         : any("del " + key, "rename " + key + " " + key(), "copy " + key + " " + key() + " REPLACE");
+        };
+    }
+
+    /** These commands have their own streams, whose IDs are in the future. So {@code *} does not depend on the clock, and nothing expires. */
+    private String idempotent() {
+        String key = any("once0", "once0", "once1");
+        String producer = any("p", "q");
+        String id = producer + " i" + random.nextInt(6);
+        return switch (random.nextInt(16)) {
+            case 0, 1 -> "xadd " + key + " " + FUTURE + "-* f v";
+            case 2, 3 -> "xinfo STREAM " + key;
+            case 4 ->
+                "xcfgset " + key + maybe(3, "IDMP-DURATION " + any("100", "200", "0"))
+                        + maybe(2, "IDMP-MAXSIZE " + any("2", "2", "100", "10001"));
+            case 5, 6 -> "xidmprecord " + key + " " + id + " " + FUTURE + "-" + random.nextInt(8);
+            case 7 -> any("xlen once0", "del " + key, "copy once0 once1 REPLACE", "rename once1 once0");
+            default ->
+                "xadd " + key + " NOMKSTREAM " + any("IDMP " + id, "IDMPAUTO " + producer)
+                        + maybe(6, "MAXLEN " + any("0", "3")) + " " + (random.nextInt(20) == 0 ? "1" : "*") + " "
+                        + any("f v", "f w", "f v g 1", "g 1 f v");
         };
     }
 

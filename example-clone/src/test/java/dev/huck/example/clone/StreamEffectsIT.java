@@ -108,6 +108,21 @@ class StreamEffectsIT {
     }
 
     @Test
+    void additionsOfRedis8AreSeparateCommandsWhereRedis70LacksThem() {
+        deliver(2);
+        long now = node.clock();
+        assertEquals(
+                "xclaim s g c 0 1-0 2-0 time " + now + " retrycount 2 force justid",
+                effectsOf("XREADGROUP GROUP g c CLAIM 0 STREAMS s >"));
+        assertEquals(
+                "xadd s " + now + "-0 f v, xidmprecord s p i " + now + "-0, xtrim s maxlen 0",
+                effectsOf("XADD s IDMP p i MAXLEN 0 * f v"));
+        assertEquals("", effectsOf("XADD s IDMP p i * f v"));
+        assertEquals("", effectsOf("XCFGSET s IDMP-MAXSIZE 100"));
+        assertEquals("", effectsOf("XNACK s g FAIL IDS 1 3"));
+    }
+
+    @Test
     void longTrimIsDescribedInPieces() {
         deliver(5_000);
         node.line("XACK s g "
@@ -132,12 +147,13 @@ class StreamEffectsIT {
         boolean isRedis8 = server.equals("redis-server");
         String program = server.equals(REDIS_7_0) ? RequiredPrograms.requireRedis70() : server;
         // The other servers compute other lags from the same data.
-        Pattern ignored = Pattern.compile(LOCAL_FIELDS + "|idmp-.*|[ip]ids-.*|nacked-count" + (isRedis8 ? "" : "|lag"));
+        Pattern ignored = Pattern.compile(LOCAL_FIELDS + (isRedis8 ? "" : "|lag|idmp-.*|[ip]ids-.*|nacked-count"));
         StreamCommandGenerator commands = new StreamCommandGenerator(new Random(SEED), false);
         node.send("config-set", ReplicatedSettings.STREAM_BLOCK, 4);
         try (ReferenceRedisServer follower = new ReferenceRedisServer(program, folder)) {
             for (int i = 0; i < COMMANDS; i++) {
-                String line = commands.next();
+                // No command gives a group more read entries than its stream has added.
+                String line = commands.next().replaceAll("ENTRIESADDED \\d+", "ENTRIESADDED " + 100 * i);
                 if (!isRedis8 && line.matches("(" + REDIS_8_COMMANDS + ") .*|.* IDMP.*")) {
                     continue;
                 }
@@ -150,7 +166,7 @@ class StreamEffectsIT {
                             () -> line + " became " + RandomCommandGenerator.spelled(effect) + ": " + reply);
                     assertFalse(effect.name().equals("restore"), line);
                 }
-                for (String key : List.of("stream0", "stream1")) {
+                for (String key : List.of("stream0", "stream1", "once0", "once1")) {
                     if (!line.contains(key)) {
                         continue;
                     }
@@ -159,9 +175,25 @@ class StreamEffectsIT {
                             text(node.send(info), ignored),
                             text(follower.ask(info).result(), ignored),
                             "seed " + SEED + ", after " + line);
+                    if (isRedis8
+                            && i % 5 == 0
+                            && node.send("TYPE", key).asString().equals("stream")) {
+                        assertDumpsLoadBothWays(key, follower);
+                    }
                 }
             }
         }
+    }
+
+    private void assertDumpsLoadBothWays(String key, ReferenceRedisServer redis) throws Exception {
+        byte[] ours = ((Result.Bulk) node.send("DUMP", key)).bytes();
+        redis.ask(Command.of("RESTORE", "copy", 0, ours, "REPLACE")).result().orThrow();
+        byte[] theirs = ((Result.Bulk) redis.ask(Command.of("DUMP", "copy")).result()).bytes();
+        node.send("RESTORE", "copy", 0, theirs, "REPLACE").orThrow();
+        Pattern ignored = Pattern.compile("radix-tree-.*|iids-(added|duplicates)");
+        assertEquals(
+                text(node.send("XINFO", "STREAM", key, "FULL", "COUNT", 0), ignored),
+                text(node.send("XINFO", "STREAM", "copy", "FULL", "COUNT", 0), ignored));
     }
 
     /** A follower has 0-1 as its greatest deleted ID if trimming has left a gap in a stream without deletions. */

@@ -3,36 +3,50 @@ package dev.huck.example.clone.btree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A view of the tree entries whose keys start with a prefix. The methods take and return keys without that prefix. */
+/** A view of the tree entries whose keys start with a prefix. The methods take and return keys without that prefix. In a captured view, only reading works, except for {@link #nth}. */
 public final class BTreePrefixView {
-    private final CopyOnWriteBTree tree;
+    private final ReadableBTree tree;
     private final byte[] prefix;
 
-    public BTreePrefixView(CopyOnWriteBTree tree, byte[] prefix) {
+    public BTreePrefixView(ReadableBTree tree, byte[] prefix) {
         this.tree = tree;
         this.prefix = prefix;
     }
 
     public byte @Nullable [] get(byte[] key) {
-        return tree.get(at(prefix, key));
+        if (tree instanceof CopyOnWriteBTree live) {
+            return live.get(at(prefix, key));
+        }
+        byte[][] found = new byte[1][];
+        visit(key, (next, marked, bytes, offset, length) -> {
+            if (Arrays.equals(next, key)) {
+                found[0] = Arrays.copyOfRange(bytes, offset, offset + length);
+            }
+            return false;
+        });
+        return found[0];
+    }
+
+    private CopyOnWriteBTree live() {
+        return (CopyOnWriteBTree) tree;
     }
 
     public void put(byte[] key, byte[] value) {
-        tree.put(at(prefix, key), value);
+        live().put(at(prefix, key), value);
     }
 
     public byte @Nullable [] remove(byte[] key) {
-        return tree.remove(at(prefix, key));
+        return live().remove(at(prefix, key));
     }
 
     public void clear() {
-        tree.remove(prefix, end(prefix));
+        live().remove(prefix, end(prefix));
     }
 
     /** Removes all entries up to and including the given key. */
     public void removeThrough(byte[] key) {
         byte[] last = at(prefix, key);
-        tree.remove(prefix, Arrays.copyOf(last, last.length + 1));
+        live().remove(prefix, Arrays.copyOf(last, last.length + 1));
     }
 
     /** Returns the sub-range whose prefix is this prefix followed by the given bytes. */
@@ -55,7 +69,7 @@ public final class BTreePrefixView {
 
     /** Returns the key at a zero-based position in this range. */
     public byte[] nth(long rank) {
-        return without(prefix, tree.nth(tree.rank(prefix) + rank));
+        return without(prefix, live().nth(tree.rank(prefix) + rank));
     }
 
     /**

@@ -18,10 +18,13 @@ import java.util.concurrent.atomic.AtomicLong;
 final class AofToCommands {
     private static final String REPAIR = "copy it again, or drop its end with redis-check-aof --fix";
 
+    private final boolean hasRedis8;
     private final CommandSink sink;
     private final AtomicLong commands = new AtomicLong();
 
-    AofToCommands(CommandSink sink) {
+    /** @param hasRedis8 see {@link RedisImportStatus#hasRedis8} */
+    AofToCommands(boolean hasRedis8, CommandSink sink) {
+        this.hasRedis8 = hasRedis8;
         this.sink = sink;
     }
 
@@ -47,7 +50,7 @@ final class AofToCommands {
                     case "exec" -> inTransaction = false;
                     case "select" -> database = RdbFile.database(command.integer(0));
                     default -> {
-                        for (Command same : RedisReplicationCommandTranslator.of(command)) {
+                        for (Command same : RedisReplicationCommandTranslator.of(command, hasRedis8)) {
                             sink.take(new DatabaseCommand(database, same));
                         }
                         commands.incrementAndGet();

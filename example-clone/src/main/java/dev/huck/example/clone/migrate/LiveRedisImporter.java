@@ -62,9 +62,10 @@ final class LiveRedisImporter {
         Optional<String> versionProblem = source.fence().problem();
         versionProblem.ifPresent(printer::warn);
         String switchOption = versionProblem.isEmpty() ? "--switch" : "--finish after you have stopped all writes";
+        boolean hasRedis8 = RedisImportStatus.hasRedis8(groups);
         List<ClusterImport.Task> tasks = new ArrayList<>();
         for (int master = 0; master < source.streams().size(); master++) {
-            readers.add(reader(master));
+            readers.add(reader(master, hasRedis8));
             tasks.add(readers.get(master)::read);
         }
         tasks.add(() -> watch(switchOption));
@@ -122,7 +123,7 @@ final class LiveRedisImporter {
     }
 
     /** Creates a reader that starts at the position of the group that is furthest behind. */
-    private RedisReplicationReader reader(int master) {
+    private RedisReplicationReader reader(int master, boolean hasRedis8) {
         MigrationSource.SourceStream server = source.streams().get(master);
         CommandSplitter splitter = source.splitter(
                 master, commands, groups.size() - 1, ". The copy can't go on; --replace copies everything again");
@@ -139,7 +140,7 @@ final class LiveRedisImporter {
             }
             run.add(master, splitter.split(kept), after);
         };
-        return new RedisReplicationReader(server, run.applied(master), existingData, output, printer);
+        return new RedisReplicationReader(server, run.applied(master), existingData, hasRedis8, output, printer);
     }
 
     private synchronized void acknowledge() {

@@ -1,12 +1,11 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbFile;
-import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.rdb.RdbStream;
-import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.store.HashValue;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
@@ -30,6 +29,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
 
     private final ExistingDataPolicy existingData;
     private final long now;
+    private final boolean hasRedis8;
     private final CommandSink sink;
     private final Consumer<String> warnings;
     private final Set<String> skippedModuleTypes = new HashSet<>();
@@ -40,6 +40,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     private boolean isSkipped;
     private boolean hasExpiredField;
     private boolean hasCopiedField;
+    private boolean hasStreamBegun;
 
     /** The name of the command that adds the buffered elements. */
     private String addCommandName = "";
@@ -56,11 +57,14 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
      * Creates a converter that passes its commands to the given sink.
      *
      * @param now keys and hash fields that expire before this time, in milliseconds, are skipped; 0 to skip none
+     * @param hasRedis8 see {@link RedisImportStatus#hasRedis8}
      * @param warnings receives a line for each way in which the copy differs from the RDB file
      */
-    RdbToCommands(ExistingDataPolicy existingData, long now, CommandSink sink, Consumer<String> warnings) {
+    RdbToCommands(
+            ExistingDataPolicy existingData, long now, boolean hasRedis8, CommandSink sink, Consumer<String> warnings) {
         this.existingData = existingData;
         this.now = now;
+        this.hasRedis8 = hasRedis8;
         this.sink = sink;
         this.warnings = warnings;
     }
@@ -113,7 +117,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     }
 
     @Override
-    public void wrongStreamLength(long stored, int entries) {
+    public void wrongStreamLength(long stored, long entries) {
         warnings.accept("the stream '" + RdbFile.text(key) + "' of database " + database + " has the stored length "
                 + stored + "; its copy has the true length " + entries);
     }
@@ -175,12 +179,23 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     }
 
     @Override
-    public void stream(RdbStream stream) throws IOException {
-        send("restore", key, 0, DumpPayload.of(out -> {
-            int type = RdbStreamWriter.type(stream, RdbFormat.DEFAULT);
-            out.writeByte(type);
-            RdbStreamWriter.write(stream, type, out);
-        }));
+    public void stream(RdbStream piece) throws IOException {
+        if (hasStreamBegun) {
+            send(StreamPieceCommand.NAME, key, DumpPayload.of(piece));
+        } else {
+            send("restore", key, 0, DumpPayload.of(piece));
+        }
+        hasStreamBegun = true;
+    }
+
+    @Override
+    public boolean acceptsStreamPieces() {
+        return hasRedis8;
+    }
+
+    @Override
+    public boolean acceptsStreamsOfRedis8() {
+        return hasRedis8;
     }
 
     private void add(String name, byte[]... more) throws IOException {
@@ -220,5 +235,6 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
         isSkipped = false;
         hasExpiredField = false;
         hasCopiedField = false;
+        hasStreamBegun = false;
     }
 }

@@ -23,6 +23,7 @@ final class RedisFileImporter {
     private final List<MigrationTargetClient> groups;
     private final Supplier<CommandTable> commands;
     private final MigrationProgressPrinter printer;
+    private boolean hasRedis8;
     private final long now = System.currentTimeMillis();
 
     /** The numbers of keys, of expired keys and of further commands in the files. */
@@ -54,6 +55,7 @@ final class RedisFileImporter {
                     MigrationException.DATA_CONFLICT,
                     "the cluster has data: add --replace to delete it, or --merge to add to it");
         }
+        hasRedis8 = RedisImportStatus.hasRedis8(groups);
         // All data is validated first, because the checksum is at the end and even the last key may be unsupported.
         Contents contents = check(now);
         boolean hasCommands = contents.commands() > 0;
@@ -97,9 +99,10 @@ final class RedisFileImporter {
                 }
                 splitter.split(List.of(each));
             };
-            RdbToCommands dump = new RdbToCommands(ExistingDataPolicy.REFUSE, expiredBefore, sink, printer::warn);
+            RdbToCommands dump =
+                    new RdbToCommands(ExistingDataPolicy.REFUSE, expiredBefore, hasRedis8, sink, printer::warn);
             Set<String> names = new TreeSet<>();
-            AofToCommands log = new AofToCommands(each -> {
+            AofToCommands log = new AofToCommands(hasRedis8, each -> {
                 names.add(each.command().name());
                 sink.take(each);
             });
@@ -142,8 +145,8 @@ final class RedisFileImporter {
         CommandSplitter splitter = splitter(slot -> {});
         CommandSink sink =
                 each -> run.add(0, splitter.split(List.of(sources.size() > 1 ? replacing(each) : each)), null);
-        RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, sink, warning -> {});
-        AofToCommands log = new AofToCommands(sink);
+        RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, hasRedis8, sink, warning -> {});
+        AofToCommands log = new AofToCommands(hasRedis8, sink);
         Runnable report = () ->
                 printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));
         if (!run.copy(List.of(() -> sources.forEach(files -> files.read(dump, log))), () -> {}, report)) {

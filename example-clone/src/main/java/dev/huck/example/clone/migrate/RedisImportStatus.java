@@ -44,6 +44,11 @@ record RedisImportStatus(
         return of(group.retry(() -> group.call("IMPORT", "STATUS")));
     }
 
+    /** Whether all groups have the commands of Redis 8, and take a large stream in pieces. */
+    static boolean hasRedis8(List<MigrationTargetClient> groups) throws InterruptedException {
+        return of(groups).stream().allMatch(status -> status.commandVersion >= CommandVersionGate.REDIS_8_VERSION);
+    }
+
     boolean isImporting() {
         return !run.isEmpty();
     }

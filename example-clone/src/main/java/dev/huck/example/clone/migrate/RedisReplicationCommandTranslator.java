@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.stream.IdmpOption;
 import dev.huck.raft.api.Command;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,17 +25,19 @@ final class RedisReplicationCommandTranslator {
     /**
      * Returns commands with the same effect, preferably those of Redis 7.0, which a cluster with older nodes also
      * accepts. Returns the command itself if it needs no change.
+     *
+     * @param hasRedis8 see {@link RedisImportStatus#hasRedis8}; without it, the state of {@code XADD IDMP} is dropped
      */
-    static List<Command> of(Command command) {
+    static List<Command> of(Command command, boolean hasRedis8) {
         return switch (command.name()) {
             case "set" -> List.of(set(command));
             case "msetex" -> setMany(command);
             case "hsetex" -> List.of(setFields(command));
             case "hgetdel" -> List.of(keyAndRest("hdel", command, 3));
             case "restore-asking" -> List.of(keyAndRest("restore", command, 1)); // A slot has moved to this shard.
-            case "xadd", "xtrim" -> withoutStreamOptions(command);
+            case "xadd", "xtrim" -> withoutStreamOptions(command, hasRedis8);
             case "xdelex" -> List.of(deleteEntries(command));
-            case "xidmprecord", "xcfgset" -> List.of(); // The deduplication state of XADD IDMP is not copied.
+            case "xidmprecord", "xcfgset" -> hasRedis8 ? List.of(command) : List.of();
             default -> List.of(command);
         };
     }
@@ -112,10 +115,11 @@ final class RedisReplicationCommandTranslator {
      * Removes the options of {@code XADD} and {@code XTRIM} that have already had their effect. Redis replicates
      * trimming with {@code ~} as exact trimming but leaves {@code LIMIT} in the command, which replicas ignore but
      * which is an error from a client. {@code KEEPREF} is the only behaviour of 7.0, and {@code IDMP} has already
-     * decided whether the entry is added.
+     * decided whether the entry is added, so only its ID is recorded.
      */
-    private static List<Command> withoutStreamOptions(Command command) {
+    private static List<Command> withoutStreamOptions(Command command, boolean hasRedis8) {
         List<byte[]> words = words(command, 0, 1);
+        IdmpOption idmp = null;
         int at = 1;
         while (at < command.count()) {
             int length = optionLength(command, at);
@@ -123,6 +127,8 @@ final class RedisReplicationCommandTranslator {
                 break; // The options end at the entry ID. A field after the ID may be named like an option.
             } else if (!isOneOf(DROPPED_STREAM_OPTIONS, command, at)) {
                 words.addAll(words(command, at, at + length));
+            } else if (idmp == null && hasRedis8) {
+                idmp = IdmpOption.of(command, at);
             }
             at += length;
         }
@@ -132,7 +138,17 @@ final class RedisReplicationCommandTranslator {
             return List.of(); // The entry was not assigned an ID, so IDMP dropped it as a duplicate.
         }
         words.addAll(words(command, at, command.count()));
-        return List.of(Command.of(command.name(), words.toArray()));
+        Command plain = Command.of(command.name(), words.toArray());
+        return idmp == null
+                ? List.of(plain)
+                : List.of(
+                        plain,
+                        Command.of(
+                                "xidmprecord",
+                                command.bytes(0),
+                                idmp.producer(),
+                                idmp.idempotentId(at + 1),
+                                command.bytes(at)));
     }
 
     private static int optionLength(Command command, int at) {

@@ -32,6 +32,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     private final CommandOutput batches;
     private final MigrationProgressPrinter printer;
     private final RdbToCommands dump;
+    private final boolean hasRedis8;
 
     /** The position after the last command that was added to a batch; null until the whole dump has been added. */
     private @Nullable RedisReplicationPosition position;
@@ -51,21 +52,25 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
      * Creates a reader that resumes from the cluster's position.
      *
      * @param from the position that the cluster has reached; null if the cluster has no copy yet
+     * @param hasRedis8 see {@link RedisImportStatus#hasRedis8}
      */
     RedisReplicationReader(
             MigrationSource.SourceStream source,
             @Nullable RedisReplicationPosition from,
             ExistingDataPolicy existingData,
+            boolean hasRedis8,
             CommandOutput batches,
             MigrationProgressPrinter printer) {
         this.source = source;
+        this.hasRedis8 = hasRedis8;
         this.batches = batches;
         this.printer = printer;
         position = from;
         applied = from == null ? 0 : from.offset();
         sourceMillis = from == null ? 0 : from.sourceMillis();
         // Expired keys are copied too, because the source may have extended their TTL since the dump.
-        dump = new RdbToCommands(existingData, 0, command -> batches.add(List.of(command), null), printer::warn);
+        dump = new RdbToCommands(
+                existingData, 0, hasRedis8, command -> batches.add(List.of(command), null), printer::warn);
     }
 
     /** Replicates forever, and returns only by throwing a {@link MigrationException}. */
@@ -167,7 +172,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
             case "ping" -> sourceMillis = command.count() == 1 ? command.integer(0) : 0;
             case "replconf" -> {}
             default ->
-                RedisReplicationCommandTranslator.of(command)
+                RedisReplicationCommandTranslator.of(command, hasRedis8)
                         .forEach(same -> commands.add(new DatabaseCommand(database, same)));
         }
         if (transaction == null) {

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -84,6 +85,16 @@ public final class DumpPayload {
         return copy.putLong(checksum.sum()).array();
     }
 
+    /** Builds the payload of a stream, or of a piece of one. */
+    public static byte[] of(RdbStream stream) {
+        RdbFormat format = stream.oldestFormat();
+        return of(format, out -> {
+            int type = RdbStreamWriter.type(stream, format);
+            out.writeByte(type);
+            RdbStreamWriter.write(stream, type, out);
+        });
+    }
+
     private static boolean isIntact(byte[] payload, boolean acceptsRedis810) {
         if (payload.length < FOOTER) {
             return false;
@@ -133,6 +144,17 @@ public final class DumpPayload {
         } catch (EOFException e) {
             throw RdbException.damaged("it is cut off");
         }
+    }
+
+    /** Like {@link #read}, for a payload that {@link #of(RdbStream)} has built. */
+    public static void readStream(byte[] payload, long maxBytes, RdbStreamSink sink) throws IOException {
+        RdbInput in = content(payload, maxBytes);
+        int type = in.readByte();
+        if (!Set.of(RdbType.STREAM, RdbType.STREAM_OF_7_2, RdbType.STREAM_OF_8_6, RdbType.STREAM_OF_8_8)
+                .contains(type)) {
+            throw RdbException.damaged("it is no stream");
+        }
+        new RdbStreamReader(in, type, sink).read();
     }
 
     /**

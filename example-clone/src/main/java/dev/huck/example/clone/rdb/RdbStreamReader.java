@@ -1,7 +1,8 @@
 package dev.huck.example.clone.rdb;
 
-import dev.huck.example.clone.rdb.RdbStream.RdbConsumer;
-import dev.huck.example.clone.rdb.RdbStream.RdbConsumerGroup;
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.rdb.RdbStream.RdbIdempotentId;
+import dev.huck.example.clone.rdb.RdbStream.RdbIdmp;
 import dev.huck.example.clone.rdb.RdbStream.RdbPendingEntry;
 import dev.huck.example.clone.rdb.RdbStream.RdbStreamEntry;
 import java.io.IOException;
@@ -9,9 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a stream in the RDB format. The entries are stored in nodes, and each node is a listpack that starts with the
@@ -24,68 +24,89 @@ final class RdbStreamReader {
 
     private final RdbInput in;
     private final int type;
-    private final List<RdbStreamEntry> entries = new ArrayList<>();
+    private final RdbStreamSink sink;
+    private final RdbStreamPieces pieces;
 
-    RdbStreamReader(RdbInput in, int type) {
+    /** The delivery times and counts of a group's pending entries, until their consumers follow. A tree packs them closely. */
+    private @Nullable CopyOnWriteBTree unowned;
+
+    private long length;
+    private RdbStreamId oldest = RdbStreamId.ZERO;
+    private RdbStreamId newest = RdbStreamId.ZERO;
+
+    RdbStreamReader(RdbInput in, int type, RdbStreamSink sink) {
         this.in = in;
         this.type = type;
+        this.sink = sink;
+        pieces = new RdbStreamPieces(sink);
     }
 
-    RdbStream read(RdbValueSink sink) throws IOException {
-        in.limit(); // The size is limited because a stream, unlike other values, is held in memory as a whole.
+    void read() throws IOException {
+        if (!sink.acceptsStreamPieces()) {
+            in.limit();
+        }
         for (long left = in.count(); left > 0; left--) {
             ByteBuffer id = ByteBuffer.wrap(in.string());
             check(id.remaining() == 2 * Long.BYTES);
             node(new RdbStreamId(id.getLong(), id.getLong()), new Listpack(in.string()));
         }
-        long length = in.count();
-        if (length != entries.size()) {
-            sink.wrongStreamLength(length, entries.size());
+        long storedLength = in.count();
+        if (storedLength != length) {
+            sink.wrongStreamLength(storedLength, length);
         }
         RdbStreamId last = id();
-        check(newest().compareTo(last) <= 0);
+        check(newest.compareTo(last) <= 0);
         RdbStreamId maxDeleted = RdbStreamId.ZERO;
-        long added = entries.size();
+        long added = length;
         if (type != RdbType.STREAM_OF_5_0) {
             id(); // Skip the ID of the first entry.
             maxDeleted = id();
             long storedAdded = in.count();
-            check(storedAdded >= Math.min(length, entries.size()));
+            check(storedAdded >= Math.min(storedLength, length));
             added = Math.max(added, storedAdded);
         }
-        List<RdbConsumerGroup> groups = new ArrayList<>();
+        pieces.setHistory(last, maxDeleted, added);
         Set<ByteBuffer> names = new HashSet<>();
         for (long left = in.count(); left > 0; left--) {
-            groups.add(group(name(names), last));
+            group(name(names), last);
         }
         if (type >= RdbType.STREAM_OF_8_6) {
-            skipProducers();
+            finishWithProducers(sink.acceptsStreamsOfRedis8());
+        } else {
+            pieces.finish(0, 0);
         }
-        return new RdbStream(entries, last, maxDeleted, added, groups);
     }
 
-    /** Skips the deduplication state of {@code XADD IDMP}, which the clone lacks. */
-    private void skipProducers() throws IOException {
-        in.number(); // Skip the retention time.
-        in.number(); // Skip the maximum number of remembered IDs.
+    /** Reads the state of {@code XADD IDMP}, which ends the stream. */
+    private void finishWithProducers(boolean isKept) throws IOException {
+        long seconds = in.number();
+        long maxSize = in.number();
+        if (isKept) {
+            check(seconds >= 1
+                    && seconds <= RdbIdmp.MAX_SECONDS
+                    && maxSize >= 1
+                    && maxSize <= RdbIdmp.LARGEST_MAX_SIZE);
+            pieces.setIdmpLimits(seconds, maxSize);
+        }
         for (long producers = in.count(); producers > 0; producers--) {
-            in.counted(in.string());
+            byte[] producer = in.counted(in.string());
+            if (isKept) {
+                pieces.addProducer(producer);
+            }
             for (long left = in.count(); left > 0; left--) {
-                in.counted(in.string());
-                id();
+                RdbIdempotentId id = new RdbIdempotentId(in.counted(in.string()), id());
+                if (isKept) {
+                    in.counted(producer); // The clone stores the name with each ID.
+                    pieces.addIdempotentId(id);
+                }
             }
         }
-        in.number(); // Skip the count of added entries.
-        in.number(); // Skip the count of dropped duplicates.
+        long added = in.number();
+        long duplicates = in.number();
+        pieces.finish(isKept ? added : 0, isKept ? duplicates : 0);
     }
 
-    private RdbStreamId newest() {
-        return entries.isEmpty()
-                ? RdbStreamId.ZERO
-                : entries.get(entries.size() - 1).id();
-    }
-
-    private void node(RdbStreamId base, Listpack node) throws RdbException {
+    private void node(RdbStreamId base, Listpack node) throws IOException {
         long count = node.number();
         node.number(); // Skip the count of deleted entries.
         List<byte[]> fields = new ArrayList<>();
@@ -99,8 +120,10 @@ final class RdbStreamReader {
             List<byte[]> words = words(node, fields, (flags & SAME_FIELDS) != 0);
             node.number(); // Skip the entry's element count, which exists for reading backwards.
             if ((flags & DELETED) == 0) {
-                check(!words.isEmpty() && newest().compareTo(id) < 0);
-                entries.add(new RdbStreamEntry(id, words));
+                check(!words.isEmpty() && newest.compareTo(id) < 0);
+                pieces.addEntry(new RdbStreamEntry(id, words));
+                oldest = length++ == 0 ? id : oldest;
+                newest = id;
                 count--;
             }
         }
@@ -123,25 +146,34 @@ final class RdbStreamReader {
         return name;
     }
 
-    private RdbConsumerGroup group(byte[] name, RdbStreamId lastOfStream) throws IOException {
+    private void group(byte[] name, RdbStreamId lastOfStream) throws IOException {
         RdbStreamId last = id();
         long read = type == RdbType.STREAM_OF_5_0 ? estimateEntriesRead(last, lastOfStream) : in.number();
         check(read >= RdbStream.UNKNOWN);
-        Map<RdbStreamId, RdbPendingEntry> unowned = new TreeMap<>();
+        pieces.addGroup(name, last, read);
         for (long left = in.count(); left > 0; left--) {
-            RdbPendingEntry pending = new RdbPendingEntry(rawId(), in.littleEndian(Long.BYTES), in.count());
-            check(unowned.put(pending.id(), pending) == null);
+            if (unowned == null) {
+                unowned = new CopyOnWriteBTree();
+            }
+            byte[] id = in.bytes(2 * Long.BYTES);
+            byte[] delivery = ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(in.littleEndian(Long.BYTES))
+                    .putLong(in.count())
+                    .array();
+            check(unowned.get(id) == null);
+            unowned.put(id, delivery);
         }
-        List<RdbConsumer> consumers = new ArrayList<>();
         Set<ByteBuffer> names = new HashSet<>();
         for (long left = in.count(); left > 0; left--) {
-            consumers.add(consumer(name(names), unowned));
+            consumer(name(names));
         }
-        if (type >= RdbType.STREAM_OF_8_8 && in.count() > 0) {
-            throw RdbException.unsupported("entries that XNACK has released: claim or acknowledge them first");
+        for (long left = type >= RdbType.STREAM_OF_8_8 ? in.count() : 0; left > 0; left--) {
+            if (!sink.acceptsStreamsOfRedis8()) {
+                throw RdbException.unsupported("entries that XNACK has released: claim or acknowledge them first");
+            }
+            pieces.addPending(nextPending(), true);
         }
-        check(unowned.isEmpty());
-        return new RdbConsumerGroup(name, last, read, consumers);
+        check(unowned == null || unowned.size() == 0);
     }
 
     /**
@@ -149,33 +181,34 @@ final class RdbStreamReader {
      * either end of the stream.
      */
     private long estimateEntriesRead(RdbStreamId last, RdbStreamId lastOfStream) {
-        if (entries.isEmpty() || last.equals(lastOfStream)) {
-            return entries.size();
+        if (length == 0 || last.equals(lastOfStream)) {
+            return length;
         }
-        int order = last.compareTo(entries.get(0).id());
+        int order = last.compareTo(oldest);
         return order < 0 ? 0 : order == 0 ? 1 : RdbStream.UNKNOWN;
     }
 
-    private RdbConsumer consumer(byte[] name, Map<RdbStreamId, RdbPendingEntry> unowned) throws IOException {
+    private void consumer(byte[] name) throws IOException {
         long seen = in.littleEndian(Long.BYTES);
-        long active = type >= RdbType.STREAM_OF_7_2 ? in.littleEndian(Long.BYTES) : seen;
-        List<RdbPendingEntry> own = new ArrayList<>();
+        pieces.addConsumer(name, seen, type >= RdbType.STREAM_OF_7_2 ? in.littleEndian(Long.BYTES) : seen);
         for (long left = in.count(); left > 0; left--) {
-            RdbPendingEntry pending = unowned.remove(rawId());
-            if (pending == null) {
-                throw damaged();
-            }
-            own.add(pending);
+            pieces.addPending(nextPending(), false);
         }
-        return new RdbConsumer(name, seen, active, own);
+    }
+
+    /** Reads the ID of a pending entry that has had no owner so far. */
+    private RdbPendingEntry nextPending() throws IOException {
+        ByteBuffer id = ByteBuffer.wrap(in.bytes(2 * Long.BYTES));
+        byte[] stored = unowned == null ? null : unowned.remove(id.array());
+        if (stored == null) {
+            throw damaged();
+        }
+        ByteBuffer delivery = ByteBuffer.wrap(stored);
+        return new RdbPendingEntry(new RdbStreamId(id.getLong(), id.getLong()), delivery.getLong(), delivery.getLong());
     }
 
     private RdbStreamId id() throws IOException {
         return new RdbStreamId(in.number(), in.number());
-    }
-
-    private RdbStreamId rawId() throws IOException {
-        return new RdbStreamId(in.bigEndian(Long.BYTES), in.bigEndian(Long.BYTES));
     }
 
     private static void check(boolean isValid) throws RdbException {

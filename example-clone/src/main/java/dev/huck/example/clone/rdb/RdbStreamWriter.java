@@ -1,61 +1,82 @@
 package dev.huck.example.clone.rdb;
 
-import dev.huck.example.clone.rdb.RdbStream.RdbConsumer;
 import dev.huck.example.clone.rdb.RdbStream.RdbConsumerGroup;
-import dev.huck.example.clone.rdb.RdbStream.RdbPendingEntry;
+import dev.huck.example.clone.rdb.RdbStream.RdbIdmp;
 import dev.huck.example.clone.rdb.RdbStream.RdbStreamEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 
-/** Writes a stream in the encoding that {@link RdbStreamReader} describes. */
+/** Writes a stream in the encoding that {@link RdbStreamReader} describes, with one node in memory at a time. */
 public final class RdbStreamWriter {
     // The size limits of a stream node, equal to the defaults of Redis.
     private static final int MAX_NODE_ENTRIES = 100;
     private static final int MAX_NODE_BYTES = 4_096;
 
+    private static final RdbIdmp NO_IDMP =
+            new RdbIdmp(RdbIdmp.DEFAULT_SECONDS, RdbIdmp.DEFAULT_MAX_SIZE, RdbSequence.of(List.of()), 0, 0);
+
     private RdbStreamWriter() {}
 
-    /** Returns the oldest type code that holds all data of a stream. */
+    /** Returns the oldest type code that holds a stream, except for active times that the format does not keep. */
     public static int type(RdbStream stream, RdbFormat format) {
-        return format.keepsActiveTimes() && stream.hasActiveTimes() ? RdbType.STREAM_OF_7_2 : RdbType.STREAM;
+        RdbFormat needed = stream.oldestFormat();
+        if (needed.equals(RdbFormat.DEFAULT)) {
+            return format.keepsActiveTimes() && stream.hasActiveTimes() ? RdbType.STREAM_OF_7_2 : RdbType.STREAM;
+        }
+        return needed.equals(RdbFormat.REDIS_8_6) ? RdbType.STREAM_OF_8_6 : RdbType.STREAM_OF_8_8;
     }
 
-    /** Writes the part of a stream value that follows the type byte. */
+    /** Writes the part of a stream value that follows the type byte. The entries are read twice, because the number of nodes comes first. */
     public static void write(RdbStream stream, int type, RdbOutput out) {
-        List<List<RdbStreamEntry>> nodes = nodes(stream.entries());
-        out.number(nodes.size());
-        for (List<RdbStreamEntry> node : nodes) {
+        long[] nodes = {0};
+        RdbStreamId[] first = {RdbStreamId.ZERO};
+        forEachNode(stream.entries(), node -> {
+            if (nodes[0]++ == 0) {
+                first[0] = node.get(0).id();
+            }
+        });
+        out.number(nodes[0]);
+        forEachNode(stream.entries(), node -> {
             out.number(2 * Long.BYTES);
             rawId(node.get(0).id(), out);
             out.string(pack(node));
-        }
+        });
         out.number(stream.entries().size());
         id(stream.last(), out);
-        id(nodes.isEmpty() ? RdbStreamId.ZERO : stream.entries().get(0).id(), out);
+        id(first[0], out);
         id(stream.maxDeleted(), out);
         out.number(stream.added());
-        out.number(stream.groups().size());
-        boolean hasActiveTimes = type >= RdbType.STREAM_OF_7_2;
-        stream.groups().forEach(group -> group(group, hasActiveTimes, out));
+        write(stream.groups(), out, group -> group(group, type, out));
+        if (type >= RdbType.STREAM_OF_8_6) {
+            idmp(Objects.requireNonNullElse(stream.idmp(), NO_IDMP), out);
+        }
     }
 
-    private static List<List<RdbStreamEntry>> nodes(List<RdbStreamEntry> entries) {
-        List<List<RdbStreamEntry>> nodes = new ArrayList<>();
-        int from = 0;
-        long bytes = 0;
-        for (int to = 1; to <= entries.size(); to++) {
-            for (byte[] word : entries.get(to - 1).words()) {
-                bytes += word.length;
+    private static <T> void write(RdbSequence<T> elements, RdbOutput out, Consumer<T> writer) {
+        out.number(elements.size());
+        elements.forEach(writer);
+    }
+
+    private static void forEachNode(RdbSequence<RdbStreamEntry> entries, Consumer<List<RdbStreamEntry>> action) {
+        List<RdbStreamEntry> node = new ArrayList<>();
+        long[] bytes = {0};
+        entries.forEach(entry -> {
+            node.add(entry);
+            for (byte[] word : entry.words()) {
+                bytes[0] += word.length;
             }
-            if (to == entries.size() || to - from == MAX_NODE_ENTRIES || bytes >= MAX_NODE_BYTES) {
-                nodes.add(entries.subList(from, to));
-                from = to;
-                bytes = 0;
+            if (node.size() == MAX_NODE_ENTRIES || bytes[0] >= MAX_NODE_BYTES) {
+                action.accept(node);
+                node.clear();
+                bytes[0] = 0;
             }
+        });
+        if (!node.isEmpty()) {
+            action.accept(node);
         }
-        return nodes;
     }
 
     private static byte[] pack(List<RdbStreamEntry> node) {
@@ -95,30 +116,40 @@ public final class RdbStreamWriter {
         return areSame;
     }
 
-    private static void group(RdbConsumerGroup group, boolean hasActiveTimes, RdbOutput out) {
+    private static void group(RdbConsumerGroup group, int type, RdbOutput out) {
         out.string(group.name());
         id(group.last(), out);
         out.number(group.read());
-        List<RdbPendingEntry> all = group.consumers().stream()
-                .flatMap(consumer -> consumer.pending().stream())
-                .sorted(Comparator.comparing(RdbPendingEntry::id))
-                .toList();
-        out.number(all.size());
-        for (RdbPendingEntry pending : all) {
+        write(group.pending(), out, pending -> {
             rawId(pending.id(), out);
             out.littleEndian(pending.delivered(), Long.BYTES);
             out.number(pending.deliveries());
-        }
-        out.number(group.consumers().size());
-        for (RdbConsumer consumer : group.consumers()) {
+        });
+        write(group.consumers(), out, consumer -> {
             out.string(consumer.name());
             out.littleEndian(consumer.seen(), Long.BYTES);
-            if (hasActiveTimes) {
+            if (type >= RdbType.STREAM_OF_7_2) {
                 out.littleEndian(consumer.active(), Long.BYTES);
             }
-            out.number(consumer.pending().size());
-            consumer.pending().forEach(pending -> rawId(pending.id(), out));
+            write(consumer.pending(), out, id -> rawId(id, out));
+        });
+        if (type >= RdbType.STREAM_OF_8_8) {
+            write(group.released(), out, id -> rawId(id, out));
         }
+    }
+
+    private static void idmp(RdbIdmp idmp, RdbOutput out) {
+        out.number(idmp.seconds());
+        out.number(idmp.maxSize());
+        write(idmp.producers(), out, producer -> {
+            out.string(producer.name());
+            write(producer.ids(), out, each -> {
+                out.string(each.name());
+                id(each.entry(), out);
+            });
+        });
+        out.number(idmp.added());
+        out.number(idmp.duplicates());
     }
 
     private static void id(RdbStreamId id, RdbOutput out) {

@@ -3,7 +3,7 @@ package dev.huck.example.clone.rdb;
 /**
  * The RDB type codes, which form the first byte of a value. The clone writes only the public codes, which every Redis
  * since 7.0 reads, except that {@link #EXPIRING_HASH} needs Redis 7.4. A stream with the active times of its consumers
- * is written in the encoding of Redis 7.2.
+ * is written in the encoding of Redis 7.2, and one with the state of Redis 8 in that of 8.6 or 8.8.
  */
 public final class RdbType {
     public static final int STRING = 0;

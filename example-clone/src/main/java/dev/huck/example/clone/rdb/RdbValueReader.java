@@ -67,7 +67,7 @@ final class RdbValueReader {
                     RdbType.STREAM,
                     RdbType.STREAM_OF_7_2,
                     RdbType.STREAM_OF_8_6,
-                    RdbType.STREAM_OF_8_8 -> sink.stream(new RdbStreamReader(in, type).read(sink));
+                    RdbType.STREAM_OF_8_8 -> new RdbStreamReader(in, type, sink).read();
             case RdbType.OLD_MODULE, RdbType.MODULE ->
                 throw RdbException.unsupported("data of the module type " + moduleType(in));
             case RdbType.ARRAY ->

@@ -6,7 +6,7 @@ import java.io.IOException;
  * Receives one RDB value while it is read, independently of its encoding. Only the method for the value's type is
  * called.
  */
-public interface RdbValueSink {
+public interface RdbValueSink extends RdbStreamSink {
     /** Receives the value of a string key. */
     void string(byte[] string) throws IOException;
 
@@ -29,16 +29,4 @@ public interface RdbValueSink {
 
     /** Receives a member of a sorted set, with a score that is never NaN. */
     void scored(byte[] member, double score) throws IOException;
-
-    /** Receives a complete stream. */
-    void stream(RdbStream stream) throws IOException;
-
-    /**
-     * Called before {@link #stream} if the stored length of the stream is not its number of entries. Redis loads such a
-     * stream. By default the stream is refused, because a logged {@code RESTORE} must have the same result in every
-     * version of the clone.
-     */
-    default void wrongStreamLength(long stored, int entries) throws IOException {
-        throw RdbException.damaged("an inconsistent stream");
-    }
 }

@@ -48,7 +48,12 @@ public final class CollectionElementStore {
 
     /** Returns a view of all parts of a collection. The first byte of each key is the part number. */
     public BTreePrefixView collection(long collection) {
-        return new BTreePrefixView(tree, prefix(collection));
+        return collection(tree, collection);
+    }
+
+    /** Like {@link #collection(long)}, in the live tree or in a captured view. */
+    public static BTreePrefixView collection(ReadableBTree view, long collection) {
+        return new BTreePrefixView(view, prefix(collection));
     }
 
     /**

@@ -18,6 +18,8 @@ public final class DatabaseContents {
     /** The hashes that have a field with a TTL, ordered by the earliest deadline of their fields. */
     final ExpiryIndex fieldDeadlines = new ExpiryIndex();
 
+    private final ExpiryIndex streamDeadlines = new ExpiryIndex();
+
     final CollectionElementStore elements;
     public final KeyAccessStats accessStats = new KeyAccessStats();
     /**
@@ -65,10 +67,12 @@ public final class DatabaseContents {
             StoredValue replaced = StoredValue.decode(old);
             before = replaced.deadline();
             fieldsBefore = replaced.firstFieldDeadline();
+            streamDeadlines.move(key, replaced.streamDeadline(), ExpiryIndex.NONE);
             dropElements(replaced, value);
         }
         if (value.kind() == StoredValue.DataType.STREAM) {
             streams.set((int) KeyHash.of(key, HASH_BITS));
+            streamDeadlines.move(key, ExpiryIndex.NONE, value.streamDeadline());
         }
         deadlines.move(key, before, value.deadline());
         fieldDeadlines.move(key, fieldsBefore, value.firstFieldDeadline());
@@ -76,11 +80,12 @@ public final class DatabaseContents {
     }
 
     /** Changes the content of a collection and keeps its expiry time. */
-    void update(byte[] key, StoredValue old, byte[] content) {
+    public void update(byte[] key, StoredValue old, byte[] content) {
         // If the content is equal, only entries in the collection store have changed.
         if (!Arrays.equals(old.content(), content)) {
             StoredValue value = old.withContent(content);
             fieldDeadlines.move(key, old.firstFieldDeadline(), value.firstFieldDeadline());
+            streamDeadlines.move(key, old.streamDeadline(), value.streamDeadline());
             keys.putMarked(key, value.encode());
         }
     }
@@ -98,6 +103,7 @@ public final class DatabaseContents {
     void detach(byte[] key, StoredValue value) {
         deadlines.move(key, value.deadline(), ExpiryIndex.NONE);
         fieldDeadlines.move(key, value.firstFieldDeadline(), ExpiryIndex.NONE);
+        streamDeadlines.move(key, value.streamDeadline(), ExpiryIndex.NONE);
         keys.remove(key);
         accessStats.remove(key);
     }
@@ -107,6 +113,7 @@ public final class DatabaseContents {
         StoredValue value = StoredValue.decode(stored);
         deadlines.move(key, value.deadline(), ExpiryIndex.NONE);
         fieldDeadlines.move(key, value.firstFieldDeadline(), ExpiryIndex.NONE);
+        streamDeadlines.move(key, value.streamDeadline(), ExpiryIndex.NONE);
         dropElements(value, null);
     }
 
@@ -122,6 +129,7 @@ public final class DatabaseContents {
         keys.clear();
         deadlines.clear();
         fieldDeadlines.clear();
+        streamDeadlines.clear();
         elements.clear();
         accessStats.clear();
         streams.clear();
@@ -141,12 +149,21 @@ public final class DatabaseContents {
         return fieldDeadlines.size();
     }
 
+    /** Returns the streams for which a tick will have work, ordered by their {@link StoredValue#streamDeadline}. */
+    public ExpiryIndex streamDeadlines() {
+        if (streamDeadlines.size() > 0) {
+            keys.flushWrites(); // A buffered write to the key tree may replace a stream.
+        }
+        return streamDeadlines;
+    }
+
     /** Estimates the memory usage of this database in bytes. The result is the same on every node. */
     long estimatedBytes() {
         // The key tree is measured first, because applying its buffered writes may free entries in the other trees.
         return keys.estimatedBytes()
                 + deadlines.estimatedBytes()
                 + fieldDeadlines.estimatedBytes()
+                + streamDeadlines.estimatedBytes()
                 + elements.estimatedBytes()
                 + accessStats.estimatedBytes();
     }
@@ -156,7 +173,8 @@ public final class DatabaseContents {
             CopyOnWriteBTree.CapturedView keys,
             CopyOnWriteBTree.CapturedView elements,
             CopyOnWriteBTree.CapturedView accessStats,
-            boolean hasFieldDeadlines) {
+            boolean hasFieldDeadlines,
+            boolean mayHaveStreams) {
         void release() {
             keys.release();
             elements.release();
@@ -166,6 +184,10 @@ public final class DatabaseContents {
 
     CapturedContents capture() {
         return new CapturedContents(
-                keys.capture(), elements.capture(), accessStats.capture(), countHashesWithDeadline() > 0);
+                keys.capture(),
+                elements.capture(),
+                accessStats.capture(),
+                countHashesWithDeadline() > 0,
+                !streams.isEmpty());
     }
 }

@@ -99,7 +99,7 @@ public final class ExpiryIndex {
     }
 
     /** Returns expired keys in deadline order, up to the given number. */
-    List<byte[]> expiredKeys(ReadContext context, int limit) {
+    public List<byte[]> expiredKeys(ReadContext context, int limit) {
         List<byte[]> due = new ArrayList<>();
         order.visit(NOTHING, (entry, marked, bytes, offset, length) -> {
             if (due.size() == limit || !isExpired(context, deadline(entry))) {

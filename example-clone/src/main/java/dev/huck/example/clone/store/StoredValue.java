@@ -44,6 +44,9 @@ public final class StoredValue {
     /** The collection number of a value that has no elements in the collection store. */
     public static final long NO_COLLECTION = 0;
 
+    /** The length of a stream's content, unless a {@link #streamDeadline} follows. */
+    public static final int STREAM_HEADER_BYTES = 7 * Long.BYTES;
+
     /** A flag in the first byte, next to the type code. The flag is the sign bit of that byte. */
     private static final int HAS_DEADLINE = 0x80;
 
@@ -83,6 +86,13 @@ public final class StoredValue {
     /** Returns the earliest deadline of a hash's fields, or {@link ExpiryIndex#NONE}. */
     public long firstFieldDeadline() {
         return kind == DataType.HASH ? HashValue.firstDeadline(content) : ExpiryIndex.NONE;
+    }
+
+    /** Returns the last millisecond before a tick has work to do for a stream, or {@link ExpiryIndex#NONE}. */
+    long streamDeadline() {
+        return kind == DataType.STREAM && content.length > STREAM_HEADER_BYTES
+                ? ByteBuffer.wrap(content).getLong(STREAM_HEADER_BYTES)
+                : ExpiryIndex.NONE;
     }
 
     /** Returns the deadline at which the key ends: its own, or that of a hash's last field if that is earlier. */
@@ -170,7 +180,7 @@ public final class StoredValue {
     }
 
     /** Returns the type of an encoded value, given its first byte. */
-    static DataType kind(byte first) {
+    public static DataType kind(byte first) {
         return DataType.BY_CODE[first & 0xff & ~HAS_DEADLINE];
     }
 

@@ -32,6 +32,7 @@ final class SyntaxVersions {
 
     private static final Set<String> REDIS_8_COMMANDS = Set.of(
             "digest",
+            "import-stream-piece",
             "increx",
             "lean-script-in-shard",
             "script-in-shard",
@@ -91,7 +92,7 @@ final class SyntaxVersions {
             case "set" -> version < REDIS_7_4_VERSION ? setOptionIndex(COMPARISONS, command) : -1;
             case "bitop" -> isOneOf(BITOP_OPERATORS, command, 0) ? 0 : -1;
             case "xadd", "xtrim" -> unknownStreamOptionIndex(version, command);
-            case "xreadgroup" -> claimIndex(command);
+            case "xread", "xreadgroup" -> claimIndex(command);
             default -> -1;
         };
     }

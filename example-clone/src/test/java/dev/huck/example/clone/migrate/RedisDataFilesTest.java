@@ -45,7 +45,9 @@ class RedisDataFilesTest {
         List<String> found = new ArrayList<>();
         CommandSink sink = each -> found.add(each.database() + " "
                 + each.command().name() + " " + each.command().string(0));
-        files.read(new RdbToCommands(ExistingDataPolicy.REFUSE, 0, sink, warnings::add), new AofToCommands(sink));
+        files.read(
+                new RdbToCommands(ExistingDataPolicy.REFUSE, 0, true, sink, warnings::add),
+                new AofToCommands(true, sink));
         return found;
     }
 

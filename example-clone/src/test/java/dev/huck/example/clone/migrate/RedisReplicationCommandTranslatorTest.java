@@ -36,13 +36,28 @@ class RedisReplicationCommandTranslatorTest {
                 "xdelex s DELREF IDS 1 1-1                | xdelex s DELREF IDS 1 1-1"
             })
     void translatedCommandHasTheSameEffectAsTheOriginal(String sent, String expected) {
+        assertEquals(expected, translated(sent, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "xadd s IDMP p i MAXLEN = 0 1-1 f v | xadd s MAXLEN = 0 1-1 f v; xidmprecord s p i 1-1",
+                "xadd s IDMP p i * f v              | ''",
+                "xidmprecord s p i 1-1              | xidmprecord s p i 1-1",
+                "xcfgset s IDMP-DURATION 5          | xcfgset s IDMP-DURATION 5"
+            })
+    void clusterWithTheCommandsOfRedis8GetsTheIdempotentIds(String sent, String expected) {
+        assertEquals(expected, translated(sent, true));
+    }
+
+    private static String translated(String sent, boolean hasRedis8) {
         String[] words = sent.split(" ", -1);
         Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
-        assertEquals(
-                expected,
-                RedisReplicationCommandTranslator.of(command).stream()
-                        .map(RedisReplicationCommandTranslatorTest::line)
-                        .collect(Collectors.joining("; ")));
+        return RedisReplicationCommandTranslator.of(command, hasRedis8).stream()
+                .map(RedisReplicationCommandTranslatorTest::line)
+                .collect(Collectors.joining("; "));
     }
 
     private static String line(Command command) {

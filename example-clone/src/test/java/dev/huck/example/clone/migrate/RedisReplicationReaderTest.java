@@ -17,6 +17,7 @@ class RedisReplicationReaderTest {
             new SourceRedis(new ServerEndpoint("127.0.0.1", 1, null, null, null)),
             null,
             ExistingDataPolicy.REFUSE,
+            true,
             (commands, after) -> batches.add(0, commands, after),
             new MigrationProgressPrinter(System.out));
 

@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.example.clone.command.stream.RdbStreamConverter;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.example.clone.rdb.RdbFormat;
@@ -11,6 +12,7 @@ import dev.huck.example.clone.rdb.RdbStreamWriter;
 import dev.huck.example.clone.rdb.RdbType;
 import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.ListChunk;
@@ -26,12 +28,28 @@ public final class RdbValueWriter {
 
     /** Returns the oldest format of Redis that holds a value. */
     static RdbFormat oldestFormat(StoredValue value, ReadableBTree elements) {
+        if (value.kind() == StoredValue.DataType.STREAM) {
+            return RdbStreamConverter.view(value, elements).oldestFormat();
+        }
         return value.firstFieldDeadline() == ExpiryIndex.NONE ? RdbFormat.DEFAULT : RdbFormat.REDIS_7_4;
     }
 
     /** Returns the oldest format of Redis that holds all values. Not for the state machine's thread, because it may read all keys. */
     static RdbFormat oldestFormat(Database.CapturedDatabases data) {
-        return data.hasFieldDeadlines() ? RdbFormat.REDIS_7_4 : RdbFormat.DEFAULT;
+        RdbFormat[] format = {data.hasFieldDeadlines() ? RdbFormat.REDIS_7_4 : RdbFormat.DEFAULT};
+        for (DatabaseContents.CapturedContents contents : data.databases().values()) {
+            if (contents.mayHaveStreams()) {
+                contents.keys().visit(new byte[0], (key, marked, bytes, offset, length) -> {
+                    if (marked && StoredValue.kind(bytes[offset]) == StoredValue.DataType.STREAM) {
+                        StoredValue stream = StoredValue.decode(Arrays.copyOfRange(bytes, offset, offset + length));
+                        format[0] = format[0].atLeast(
+                                oldestFormat(stream, contents.elements()).version());
+                    }
+                    return true;
+                });
+            }
+        }
+        return format[0];
     }
 
     /**
@@ -63,7 +81,7 @@ public final class RdbValueWriter {
             case SET -> fields(value, elements, header.apply(RdbType.SET));
             case ZSET -> fields(value, elements, header.apply(RdbType.ZSET));
             case STREAM -> {
-                RdbStream stream = RdbStreamConverter.load(value, elements);
+                RdbStream stream = RdbStreamConverter.view(value, elements);
                 int type = RdbStreamWriter.type(stream, format);
                 RdbStreamWriter.write(stream, type, header.apply(type));
             }

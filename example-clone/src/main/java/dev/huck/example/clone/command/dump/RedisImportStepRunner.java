@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
@@ -158,7 +159,8 @@ final class RedisImportStepRunner {
                     && (spec == null
                             || isTooNew
                             || spec.flags().contains("admin")
-                            || spec.flags().contains("internal"))) {
+                            || (spec.flags().contains("internal")
+                                    && !part.name().equals(StreamPieceCommand.NAME)))) {
                 throw new CommandException(
                         "ERR the source has sent '" + printable(part.name()) + "', which Huck lacks");
             }

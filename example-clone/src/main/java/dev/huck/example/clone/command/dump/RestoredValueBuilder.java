@@ -1,5 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.example.clone.command.stream.RdbStreamConverter;
+import dev.huck.example.clone.command.stream.StreamValue;
 import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.example.clone.rdb.RdbException;
 import dev.huck.example.clone.rdb.RdbStream;
@@ -23,10 +25,12 @@ final class RestoredValueBuilder implements RdbValueSink {
 
     private final CollectionElementStore elements;
     private final boolean isBeforeRedis74;
+    private final boolean isBeforeRedis8;
     private final CollectionFieldMap fields;
     private final SortedSetValue members;
     private final HashValue hash;
     private @Nullable ListValue list;
+    private @Nullable StreamValue stream;
     private StoredValue.@Nullable DataType kind;
     /** The content of the value, if it is a string or a stream. */
     private byte[] content = NOTHING;
@@ -34,6 +38,7 @@ final class RestoredValueBuilder implements RdbValueSink {
     RestoredValueBuilder(WriteContext context, CollectionElementStore elements) {
         hash = new HashValue(context, elements, null);
         isBeforeRedis74 = CommandVersionGate.isBeforeRedis74(context);
+        isBeforeRedis8 = CommandVersionGate.isBeforeRedis8(context);
         this.elements = elements;
         fields = CollectionFieldMap.create(elements);
         members = new SortedSetValue(elements, fields);
@@ -97,9 +102,18 @@ final class RestoredValueBuilder implements RdbValueSink {
     }
 
     @Override
-    public void stream(RdbStream stream) {
+    public void stream(RdbStream piece) {
         kind = StoredValue.DataType.STREAM;
-        content = RdbStreamConverter.store(stream, elements, !isBeforeRedis74);
+        if (stream == null) {
+            stream = StreamValue.create(elements);
+        }
+        RdbStreamConverter.add(piece, stream, !isBeforeRedis74);
+        content = stream.content();
+    }
+
+    @Override
+    public boolean acceptsStreamsOfRedis8() {
+        return !isBeforeRedis8;
     }
 
     StoredValue value() throws RdbException {

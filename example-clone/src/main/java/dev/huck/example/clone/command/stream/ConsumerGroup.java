@@ -1,10 +1,14 @@
 package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -13,17 +17,18 @@ import org.jspecify.annotations.Nullable;
  * All of this state is in the {@code CollectionElementStore}, so a change does not touch the stream's key. Times are Unix
  * times in milliseconds.
  */
-public final class ConsumerGroup {
+final class ConsumerGroup {
     /** The value of a group's count of read entries if that count is unknown. */
     static final long UNKNOWN = -1;
 
     private static final byte[] NOTHING = {};
+    private static final int QUEUED_AT_ONCE = 100;
 
     /** The active time of a consumer that has never received an entry. */
     static final long NEVER = -1;
 
     /** A consumer, with the times at which it last tried to read or claim entries, and last received entries. */
-    public @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record GroupConsumer(byte[] name, long seen, long active) {
         /** The active time is stored only if it differs, so the data of earlier command versions keeps its form. */
         private byte[] encode() {
@@ -38,23 +43,49 @@ public final class ConsumerGroup {
         }
     }
 
-    /** A delivered but unacknowledged entry, with its consumer, last delivery time and delivery count. */
-    public @SuppressWarnings("ArrayRecordComponent") // never compared
-    record PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries) {
+    /**
+     * A delivered but unacknowledged entry, with its consumer, last delivery time and delivery count.
+     *
+     * @param isReleased whether {@code XNACK} has taken the entry from its consumer. The name is then empty, and the time is 0
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries, boolean isReleased) {
+        PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries) {
+            this(id, consumer, delivered, deliveries, false);
+        }
+
         /** Returns the milliseconds since the entry was last delivered. */
         long idle(long now) {
             return Math.max(0, now - delivered);
         }
 
+        /** Whether the minimum idle time of {@code XPENDING}, {@code XCLAIM} or {@code XAUTOCLAIM} selects the entry. */
+        boolean isIdleFor(long millis, long now) {
+            return isReleased || idle(now) >= millis;
+        }
+
+        /** Returns a delivery count after one more delivery. Under earlier command versions it overflows. */
+        static long incremented(WriteContext context, long deliveries) {
+            return deliveries == Long.MAX_VALUE && !CommandVersionGate.isBeforeRedis8(context)
+                    ? deliveries
+                    : deliveries + 1;
+        }
+
+        /** A released entry stores only its count. */
         private byte[] encode() {
-            return ByteBuffer.allocate(2 * Long.BYTES + consumer.length)
-                    .putLong(delivered)
-                    .putLong(deliveries)
-                    .put(consumer)
-                    .array();
+            return isReleased
+                    ? ByteBuffer.allocate(Long.BYTES).putLong(deliveries).array()
+                    : ByteBuffer.allocate(2 * Long.BYTES + consumer.length)
+                            .putLong(delivered)
+                            .putLong(deliveries)
+                            .put(consumer)
+                            .array();
         }
 
         private static PendingEntry decode(StreamId id, ByteBuffer in) {
+            if (in.remaining() == Long.BYTES) {
+                return new PendingEntry(id, NOTHING, 0, in.getLong(), true);
+            }
             long delivered = in.getLong();
             long deliveries = in.getLong();
             byte[] consumer = new byte[in.remaining()];
@@ -71,8 +102,13 @@ public final class ConsumerGroup {
 
     private final BTreePrefixView consumers;
     private final BTreePrefixView pending;
-    /** An index of the IDs in {@link #pending}, each prefixed with the name of its consumer. */
+    /** An index of the IDs in {@link #pending}, each prefixed with the name of its consumer. The values are their {@link PendingEntryQueue} ordinals. */
     private final BTreePrefixView byConsumer;
+
+    /** The same index for the released entries. */
+    private final BTreePrefixView released;
+
+    private final PendingEntryQueue queue;
 
     private StreamId lastDelivered = StreamId.MIN;
     private long entriesRead;
@@ -86,10 +122,12 @@ public final class ConsumerGroup {
         consumers = groupRegion.within(new byte[] {0});
         pending = groupRegion.within(new byte[] {1});
         byConsumer = groupRegion.within(new byte[] {2});
+        released = groupRegion.within(new byte[] {3});
+        queue = new PendingEntryQueue(groupRegion.within(new byte[] {4}));
     }
 
     /** Returns the sub-range for a name. The name's length comes first, because one name may be a prefix of another. */
-    private static BTreePrefixView named(BTreePrefixView region, byte[] name) {
+    static BTreePrefixView named(BTreePrefixView region, byte[] name) {
         return region.within(ByteBuffer.allocate(Integer.BYTES + name.length)
                 .putInt(name.length)
                 .put(name)
@@ -108,16 +146,16 @@ public final class ConsumerGroup {
         effects = description;
     }
 
-    public byte[] name() {
+    byte[] name() {
         return name;
     }
 
-    public StreamId lastDelivered() {
+    StreamId lastDelivered() {
         return lastDelivered;
     }
 
     /** Returns the number of entries ever added to the stream up to {@link #lastDelivered}, or {@link #UNKNOWN}. */
-    public long entriesRead() {
+    long entriesRead() {
         return entriesRead;
     }
 
@@ -151,7 +189,7 @@ public final class ConsumerGroup {
     }
 
     /** Adds a consumer, or updates its times. */
-    public void putConsumer(GroupConsumer consumer) {
+    void putConsumer(GroupConsumer consumer) {
         if (effects.isRecording() && !hasConsumer(consumer.name)) {
             effects.describeXgroup("CREATECONSUMER", name, (Object) consumer.name);
         }
@@ -173,13 +211,24 @@ public final class ConsumerGroup {
     }
 
     /** Returns the consumers, ordered by name. */
-    public List<GroupConsumer> consumers() {
+    List<GroupConsumer> consumers() {
         List<GroupConsumer> found = new ArrayList<>();
-        consumers.visit(
-                NOTHING,
-                (consumer, marked, bytes, offset, length) ->
-                        found.add(GroupConsumer.decode(consumer, ByteBuffer.wrap(bytes, offset, length))));
+        forEachConsumer(found::add);
         return found;
+    }
+
+    void forEachConsumer(Consumer<GroupConsumer> action) {
+        consumers.visit(NOTHING, (consumer, marked, bytes, offset, length) -> {
+            action.accept(GroupConsumer.decode(consumer, ByteBuffer.wrap(bytes, offset, length)));
+            return true;
+        });
+    }
+
+    void forEachPendingId(byte[] consumer, Consumer<StreamId> action) {
+        named(byConsumer, consumer).visit(NOTHING, (id, marked, bytes, offset, length) -> {
+            action.accept(StreamId.decode(id));
+            return true;
+        });
     }
 
     long countPending() {
@@ -206,7 +255,7 @@ public final class ConsumerGroup {
      *
      * @param consumer the consumer whose entries are returned; null for all consumers
      */
-    public List<PendingEntry> pending(byte @Nullable [] consumer, StreamId from, long limit) {
+    List<PendingEntry> pending(byte @Nullable [] consumer, StreamId from, long limit) {
         List<PendingEntry> found = new ArrayList<>();
         visitPending(consumer, from, entry -> found.size() < limit && found.add(entry));
         return found;
@@ -232,12 +281,55 @@ public final class ConsumerGroup {
     }
 
     /** Adds a pending entry, or replaces the pending entry with the same ID. The entry's consumer must exist. */
-    public void putPending(PendingEntry entry) {
+    void putPending(WriteContext context, PendingEntry entry) {
         effects.onDelivered(name, entry);
+        put(entry, CommandVersionGate.isBeforeRedis8(context) ? NOTHING : queue.nextOrdinal());
+    }
+
+    /** Like {@link #putPending}, for an entry of a dump, which does not say in what order the entries were delivered. */
+    void restorePending(PendingEntry entry) {
+        effects.onDelivered(name, entry);
+        put(entry, NOTHING);
+    }
+
+    /** Makes an entry pending without a consumer, behind the other released entries. The caller describes this change. */
+    void release(StreamId id, long deliveries) {
+        put(new PendingEntry(id, NOTHING, 0, deliveries, true), queue.nextOrdinal());
+    }
+
+    private void put(PendingEntry entry, byte[] ordinal) {
         removePending(entry.id());
         byte[] id = entry.id().encode();
         pending.put(id, entry.encode());
-        named(byConsumer, entry.consumer()).put(id, NOTHING);
+        indexOf(entry).put(id, ordinal);
+        queue.add(entry, ordinal);
+    }
+
+    private BTreePrefixView indexOf(PendingEntry entry) {
+        return entry.isReleased ? released : named(byConsumer, entry.consumer);
+    }
+
+    PendingEntryQueue queue() {
+        return queue;
+    }
+
+    /**
+     * Lets the {@link #queue} hold all pending entries from now on.
+     *
+     * @throws dev.huck.raft.api.CommandException if there is not enough memory
+     */
+    void completeQueue(CommandHeapGuard guard) {
+        if (queue.isComplete()) {
+            return;
+        }
+        long count = countPending();
+        guard.checkGrowth(count * PendingEntryQueue.BYTES_PER_ENTRY);
+        queue.markComplete();
+        for (long rank = 0; rank < count; rank += QUEUED_AT_ONCE) {
+            for (PendingEntry entry : pending(null, pendingId(rank), QUEUED_AT_ONCE)) {
+                queue.add(entry, Objects.requireNonNull(indexOf(entry).get(entry.id.encode())));
+            }
+        }
     }
 
     /** Removes a pending entry, and returns whether the entry was pending. */
@@ -253,8 +345,8 @@ public final class ConsumerGroup {
         byte[] key = id.encode();
         byte[] old = pending.remove(key);
         if (old != null) {
-            named(byConsumer, PendingEntry.decode(id, ByteBuffer.wrap(old)).consumer())
-                    .remove(key);
+            PendingEntry entry = PendingEntry.decode(id, ByteBuffer.wrap(old));
+            queue.remove(entry, Objects.requireNonNull(indexOf(entry).remove(key)));
         }
         return old != null;
     }

@@ -136,7 +136,7 @@ public final class StreamClaimCommands {
             if (entry == null) {
                 group.acknowledge(pending.id());
                 deleted.add(pending.id());
-            } else if (pending.idle(ExpiryIndex.now(context)) >= options.minIdle) {
+            } else if (pending.isIdleFor(options.minIdle, ExpiryIndex.now(context))) {
                 take(entry, pending.deliveries(), options);
             }
         }
@@ -146,8 +146,10 @@ public final class StreamClaimCommands {
             if (taken.isEmpty()) {
                 groups.touchConsumer(context, command.bytes(0), group, consumer, true);
             }
-            long deliveries = options.deliveries >= 0 ? options.deliveries : options.justId ? before : before + 1;
-            group.putPending(new PendingEntry(entry.id(), consumer, options.delivered, deliveries));
+            long deliveries = options.deliveries >= 0
+                    ? options.deliveries
+                    : options.justId ? before : PendingEntry.incremented(context, before);
+            group.putPending(context, new PendingEntry(entry.id(), consumer, options.delivered, deliveries));
             allocations.add(entry.size());
             taken.add(entry);
         }

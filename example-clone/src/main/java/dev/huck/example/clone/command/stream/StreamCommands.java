@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.command.stream.XaddArguments.IdempotentId;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
@@ -19,6 +20,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,7 @@ public final class StreamCommands {
                         "key",
                         "[NOMKSTREAM]",
                         ReferencePolicy.SYNTAX,
+                        "[IDMPAUTO pid|IDMP pid iid]",
                         "[MAXLEN [=|~] threshold|MINID [=|~] threshold]",
                         "[LIMIT count]",
                         "id",
@@ -89,6 +92,9 @@ public final class StreamCommands {
                 (context, command, reply) -> range(context, command, reply, true),
                 spec -> spec.keys(1, 1, 1)
                         .help("Does the same as XRANGE, newest first.", "key", "end", "start", "[COUNT count]"));
+        new XnackCommand(this, readyKeys).declare(table);
+        new StreamIdmpCommands(database, this).declare(table);
+        new StreamPieceCommand(database, this).declare(table);
     }
 
     ReplicationEffects effects() {
@@ -113,6 +119,11 @@ public final class StreamCommands {
      */
     void store(WriteContext context, byte[] key, @Nullable StoredValue old, StreamValue stream) {
         database.store(context, key, old, KIND, stream.content());
+    }
+
+    /** Stores a stream whose {@linkplain StreamValue#scheduleAt schedule} has changed, which is no change of the key for clients. */
+    void storeSchedule(byte[] key, StoredValue old, StreamValue stream) {
+        database.open(database.selected()).update(key, old, stream.content());
     }
 
     /** Parses all arguments from the given index on as stream IDs. */
@@ -146,15 +157,36 @@ public final class StreamCommands {
             return;
         }
         StreamValue stream = old == null ? StreamValue.create(database.elements()) : of(old);
+        IdempotentId once = addition.idempotentId();
+        StreamId earlier = once == null ? null : stream.idempotentIds().get(once.producer(), once.name());
+        if (earlier != null) {
+            stream.idempotentIds().countDuplicate();
+            reply.text(earlier.toString());
+            return;
+        }
         StreamEntry entry = addition.entry(stream.lastId(), ExpiryIndex.now(context));
         long perBlock = database.settings().streamBlock();
         stream.append(entry, perBlock);
+        if (once != null) {
+            stream.putIdempotentId(once.producer(), once.name(), entry.id());
+        }
         StreamTrimOptions trim = addition.trim();
         try (StreamEffects effects = StreamEffects.sinceRedis8(context, effects(), key)) {
             List<Object> trimming = trim.apply(stream, perBlock, effects);
             store(context, key, old, stream);
             if (effects.isRecording()) {
-                effects.describe("XADD", addition.exactArguments(entry.id(), trimming.stream()));
+                // XIDMPRECORD needs the entry, so a trimming that removes it comes later.
+                boolean trimsLater = once != null && stream.length() == 0;
+                effects.describe(
+                        "XADD", addition.exactArguments(entry.id(), trimsLater ? Stream.of() : trimming.stream()));
+                if (once != null) {
+                    effects.describe(
+                            "XIDMPRECORD",
+                            Stream.of(once.producer(), once.name(), entry.id().toString()));
+                }
+                if (trimsLater) {
+                    effects.describe("XTRIM", trimming.stream());
+                }
             } else if (effects().isRecording() && trim.isRepeatable()) {
                 StreamEffects.of(context, effects(), key)
                         .describe("XADD", addition.exactArguments(entry.id(), trim.wordsOfVersion5(stream.length())));

@@ -61,6 +61,11 @@ public record StreamEntry(StreamId id, List<byte[]> words) {
 
     void write(Reply reply) {
         reply.array(2);
+        writeParts(reply);
+    }
+
+    /** Writes the ID and the words as two elements. */
+    void writeParts(Reply reply) {
         reply.text(id.toString());
         if (words.isEmpty()) {
             reply.nilArray();

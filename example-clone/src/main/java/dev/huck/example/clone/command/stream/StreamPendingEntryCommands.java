@@ -115,7 +115,7 @@ public final class StreamPendingEntryCommands {
         List<PendingEntry> found = new ArrayList<>();
         group.visitPending(filter.consumer, filter.from, pending -> {
             boolean continues = found.size() < filter.limit && !pending.id().isAfter(filter.to);
-            if (continues && pending.idle(now) >= filter.idle) {
+            if (continues && pending.isIdleFor(filter.idle, now)) {
                 found.add(pending);
             }
             return continues;
@@ -125,7 +125,7 @@ public final class StreamPendingEntryCommands {
             reply.array(4);
             reply.text(pending.id().toString());
             reply.bulk(pending.consumer());
-            reply.integer(pending.idle(now));
+            reply.integer(pending.isReleased() ? -1 : pending.idle(now));
             reply.integer(pending.deliveries());
         }
     }

@@ -17,11 +17,14 @@ public final class StreamReadOptions {
     /** As in Redis 7.0, a command without {@code COUNT} gets at most this many entries after it has blocked. */
     private static final long DEFAULT_COUNT_AFTER_BLOCKING = 1000;
 
+    static final long NO_CLAIM = -1;
+
     private final Command command;
     private final boolean forGroup;
     private int group = -1;
     private int firstKey = -1;
     private long count;
+    private long minIdle = NO_CLAIM;
     private boolean needsAck = true;
     private @Nullable Duration timeout;
     private int timeoutArgument;
@@ -76,6 +79,12 @@ public final class StreamReadOptions {
             return at + 3;
         } else if (left >= 1 && command.is(at, "count")) {
             count = command.integer(at + 1);
+        } else if (left >= 1 && command.is(at, "claim")) {
+            needGroup("CLAIM");
+            minIdle = StreamCommands.integer(command, at + 1, "min-idle-time is not an integer or out of range");
+            if (minIdle < 0) {
+                throw new CommandException("ERR min-idle-time must be a positive integer");
+            }
         } else if (left >= 1 && command.is(at, "block")) {
             if (inScript) {
                 throw new CommandException(
@@ -128,6 +137,11 @@ public final class StreamReadOptions {
     /** Returns the maximum number of entries to read from each stream. */
     long maxEntries(boolean isWakeupOfRedis70) {
         return count > 0 ? count : isWakeupOfRedis70 ? DEFAULT_COUNT_AFTER_BLOCKING : Long.MAX_VALUE;
+    }
+
+    /** Returns the milliseconds after which {@code CLAIM} takes a pending entry, or {@link #NO_CLAIM}. */
+    long minIdle() {
+        return minIdle;
     }
 
     boolean needsAck() {

@@ -1,19 +1,24 @@
 package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.CommandHeapGuard;
+import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.store.StoredValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream that is opened for one command. The key stores the stream's length and IDs, so after a change of entries or
- * IDs the caller must store {@link #content} again. The entries, {@linkplain StreamTrimBlocks blocks} and
- * {@linkplain ConsumerGroup groups} are parts of a collection in the {@link CollectionElementStore}.
+ * IDs the caller must store {@link #content} again. The entries, {@linkplain StreamTrimBlocks blocks},
+ * {@linkplain ConsumerGroup groups} and {@link IdempotentIds} are parts of a collection in the {@link CollectionElementStore}.
  */
 public final class StreamValue {
     private static final int ENTRIES = 0;
@@ -22,10 +27,12 @@ public final class StreamValue {
     /** The collection part that holds the consumers and pending entries of each group, prefixed with the group name. */
     private static final int GROUP_DATA = 3;
 
-    private static final int CONTENT_BYTES = 3 * Long.BYTES + 2 * StreamId.BYTES;
+    private static final int IDEMPOTENT_IDS = 4;
+
     private static final byte[] FIRST = {};
 
-    private final CollectionElementStore elements;
+    private final BTreePrefixView parts;
+    private final Supplier<CommandHeapGuard.AllocationCounter> counters;
     private final long collection;
     private final BTreePrefixView entries;
     private long length;
@@ -33,36 +40,84 @@ public final class StreamValue {
     private StreamId lastId = StreamId.MIN;
     private StreamId lastDeleted = StreamId.MIN;
 
-    private StreamValue(CollectionElementStore elements, long collection) {
-        this.elements = elements;
+    /** See {@link StoredValue#streamDeadline}. */
+    private long deadline = ExpiryIndex.NONE;
+
+    private StreamValue(
+            ReadableBTree elements, long collection, Supplier<CommandHeapGuard.AllocationCounter> counters) {
+        parts = CollectionElementStore.collection(elements, collection);
+        this.counters = counters;
         this.collection = collection;
-        entries = elements.region(collection, ENTRIES);
+        entries = part(ENTRIES);
+    }
+
+    private BTreePrefixView part(int number) {
+        return parts.within(new byte[] {(byte) number});
     }
 
     public static StreamValue create(CollectionElementStore elements) {
-        return new StreamValue(elements, elements.create());
+        return new StreamValue(elements.entries(), elements.create(), elements::newCounter);
     }
 
     /** Opens a stream from the content that is stored at its key. */
-    public static StreamValue of(CollectionElementStore elements, byte[] content) {
+    static StreamValue of(CollectionElementStore elements, byte[] content) {
+        return of(elements.entries(), content, elements::newCounter);
+    }
+
+    /** Opens a stream whose elements may be a captured view. Only the methods that count or visit them work. */
+    static StreamValue readOnly(ReadableBTree elements, byte[] content) {
+        return of(elements, content, CommandHeapGuard.UNLIMITED::newCounter);
+    }
+
+    private static StreamValue of(
+            ReadableBTree elements, byte[] content, Supplier<CommandHeapGuard.AllocationCounter> counters) {
         ByteBuffer in = ByteBuffer.wrap(content);
-        StreamValue stream = new StreamValue(elements, in.getLong());
+        StreamValue stream = new StreamValue(elements, in.getLong(), counters);
         stream.length = in.getLong();
         stream.added = in.getLong();
         stream.lastId = StreamId.read(in);
         stream.lastDeleted = StreamId.read(in);
+        stream.deadline = in.hasRemaining() ? in.getLong() : ExpiryIndex.NONE;
         return stream;
     }
 
     /** Returns the content to store at the key of the stream. */
     public byte[] content() {
-        return ByteBuffer.allocate(CONTENT_BYTES)
+        boolean hasDeadline = deadline != ExpiryIndex.NONE;
+        ByteBuffer out = ByteBuffer.allocate(StoredValue.STREAM_HEADER_BYTES + (hasDeadline ? Long.BYTES : 0))
                 .putLong(collection)
                 .putLong(length)
                 .putLong(added)
                 .put(lastId.encode())
-                .put(lastDeleted.encode())
-                .array();
+                .put(lastDeleted.encode());
+        return (hasDeadline ? out.putLong(deadline) : out).array();
+    }
+
+    /**
+     * Has {@link StreamTimers} visit this stream no later than at a time, once the caller has stored the content.
+     *
+     * @param millis a Unix time; {@code Long.MAX_VALUE} for never
+     */
+    void scheduleAt(long millis) {
+        long before = Math.max(1, millis) - 1;
+        if (millis != Long.MAX_VALUE && (deadline == ExpiryIndex.NONE || before < deadline)) {
+            deadline = before;
+        }
+    }
+
+    void unschedule() {
+        deadline = ExpiryIndex.NONE;
+    }
+
+    /** Remembers an idempotent ID, and schedules its expiry. */
+    void putIdempotentId(byte[] producer, byte[] name, StreamId entry) {
+        IdempotentIds ids = idempotentIds();
+        ids.put(producer, name, entry);
+        scheduleAt(ids.nextExpiry());
+    }
+
+    IdempotentIds idempotentIds() {
+        return new IdempotentIds(part(IDEMPOTENT_IDS));
     }
 
     /** Returns the number of entries of a stream, given the content stored at its key. */
@@ -75,17 +130,17 @@ public final class StreamValue {
     }
 
     /** Returns the number of entries ever added to the stream. */
-    public long added() {
+    long added() {
         return added;
     }
 
     /** Returns the last generated ID, which every new entry must exceed even if that entry has been deleted. */
-    public StreamId lastId() {
+    StreamId lastId() {
         return lastId;
     }
 
     /** Returns the greatest ID that {@link #delete} has removed, or {@link StreamId#MIN} if no entry was deleted. */
-    public StreamId lastDeleted() {
+    StreamId lastDeleted() {
         return lastDeleted;
     }
 
@@ -103,14 +158,14 @@ public final class StreamValue {
      * Sets the last ID, the count of added entries and the greatest deleted ID. When building a stream, call this
      * method after the last {@link #append}.
      */
-    public void setHistory(StreamId last, long everAdded, StreamId deleted) {
+    void setHistory(StreamId last, long everAdded, StreamId deleted) {
         lastId = last;
         added = everAdded;
         lastDeleted = deleted;
     }
 
     /** Adds an entry, whose ID must be greater than {@link #lastId}. */
-    public void append(StreamEntry entry) {
+    void append(StreamEntry entry) {
         append(entry, ReplicatedSettings.DEFAULT.streamBlock());
     }
 
@@ -156,7 +211,7 @@ public final class StreamValue {
     }
 
     StreamTrimBlocks blocks() {
-        return new StreamTrimBlocks(elements.region(collection, BLOCKS), entries);
+        return new StreamTrimBlocks(part(BLOCKS), entries);
     }
 
     /** Returns the ID of the entry at a zero-based position. */
@@ -175,9 +230,20 @@ public final class StreamValue {
         return words == null ? null : StreamEntry.decode(id, ByteBuffer.wrap(words));
     }
 
+    void forEachEntry(Consumer<StreamEntry> action) {
+        entries.visit(FIRST, (id, marked, bytes, offset, size) -> {
+            action.accept(StreamEntry.decode(StreamId.decode(id), ByteBuffer.wrap(bytes, offset, size)));
+            return true;
+        });
+    }
+
+    boolean contains(StreamId id) {
+        return entries.get(id.encode()) != null;
+    }
+
     /** Returns a limited number of entries between two inclusive IDs, oldest first. */
-    public List<StreamEntry> range(StreamId from, StreamId to, long limit) {
-        return range(from, to, limit, elements.newCounter(), false);
+    List<StreamEntry> range(StreamId from, StreamId to, long limit) {
+        return range(from, to, limit, newCounter(), false);
     }
 
     private List<StreamEntry> range(
@@ -197,7 +263,7 @@ public final class StreamValue {
 
     /** Returns a counter that limits the memory of the entries that a command collects. */
     CommandHeapGuard.AllocationCounter newCounter() {
-        return elements.newCounter();
+        return counters.get();
     }
 
     /** Returns a limited number of entries between two inclusive IDs, newest first. */
@@ -220,29 +286,36 @@ public final class StreamValue {
 
     @Nullable
     ConsumerGroup group(byte[] name) {
-        byte[] position = elements.region(collection, GROUPS).get(name);
+        byte[] position = part(GROUPS).get(name);
         return position == null ? null : newGroup(name).at(ByteBuffer.wrap(position));
     }
 
     /** Returns all consumer groups, ordered by name. */
-    public List<ConsumerGroup> groups() {
+    List<ConsumerGroup> groups() {
         List<ConsumerGroup> found = new ArrayList<>();
-        elements.region(collection, GROUPS)
-                .visit(
-                        FIRST,
-                        (name, marked, bytes, offset, size) ->
-                                found.add(newGroup(name).at(ByteBuffer.wrap(bytes, offset, size))));
+        forEachGroup(found::add);
         return found;
     }
 
+    void forEachGroup(Consumer<ConsumerGroup> action) {
+        part(GROUPS).visit(FIRST, (name, marked, bytes, offset, size) -> {
+            action.accept(newGroup(name).at(ByteBuffer.wrap(bytes, offset, size)));
+            return true;
+        });
+    }
+
+    long countGroups() {
+        return part(GROUPS).size();
+    }
+
     /** Adds a group, which must not exist. The arguments are those of {@link ConsumerGroup#moveTo}. */
-    public ConsumerGroup createGroup(byte[] name, StreamId lastDelivered, long read) {
+    ConsumerGroup createGroup(byte[] name, StreamId lastDelivered, long read) {
         ConsumerGroup group = newGroup(name);
         group.moveTo(lastDelivered, read);
         return group;
     }
 
     private ConsumerGroup newGroup(byte[] name) {
-        return new ConsumerGroup(name, elements.region(collection, GROUPS), elements.region(collection, GROUP_DATA));
+        return new ConsumerGroup(name, part(GROUPS), part(GROUP_DATA));
     }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The parsed arguments of {@code XADD}. */
 final class XaddArguments {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record IdempotentId(byte[] producer, byte[] name) {}
+
     private final Command xadd;
     private final StreamTrimOptions trim = new StreamTrimOptions();
     private final int firstField;
@@ -18,19 +21,32 @@ final class XaddArguments {
     private @Nullable StreamId requestedId;
 
     private boolean generatesSequence;
+    private @Nullable IdmpOption idmp;
 
     XaddArguments(Command xadd) {
         this.xadd = xadd;
         int at = 1;
         while (at < xadd.count()) {
             int next = trim.read(xadd, at);
+            IdmpOption option = IdmpOption.of(xadd, at);
             if (next > at) {
                 at = next;
             } else if (xadd.is(at, "nomkstream")) {
                 createsStream = false;
                 at++;
+            } else if (option != null) {
+                if (idmp != null) {
+                    throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+                }
+                option.check();
+                idmp = option;
+                at = option.end();
             } else {
                 readId(xadd.bytes(at));
+                if (idmp != null && requestedId != null) {
+                    throw new CommandException(
+                            "ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+                }
                 break;
             }
         }
@@ -69,6 +85,12 @@ final class XaddArguments {
                         Stream.of(id.toString()),
                         IntStream.range(firstField, xadd.count()).mapToObj(xadd::bytes))
                 .flatMap(some -> some);
+    }
+
+    /** Returns the producer and the idempotent ID of the entry; null if it has none. */
+    @Nullable
+    IdempotentId idempotentId() {
+        return idmp == null ? null : new IdempotentId(idmp.producer(), idmp.idempotentId(firstField));
     }
 
     StreamTrimOptions trim() {

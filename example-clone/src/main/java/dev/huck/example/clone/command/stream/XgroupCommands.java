@@ -205,6 +205,10 @@ public final class XgroupCommands {
         long before = old == null ? ConsumerGroup.NEVER : old.active();
         long active = isActive || CommandVersionGate.isBeforeRedis74(context) ? now : before;
         group.putConsumer(new GroupConsumer(name, now, active));
+        if (isActive && group.queue().isComplete()) {
+            // Readers that are blocked with CLAIM must schedule an attempt for these entries.
+            readyKeys.markReady(context, key, StoredValue.DataType.STREAM);
+        }
     }
 
     private void removeConsumer(WriteContext context, Command command, Reply reply) {

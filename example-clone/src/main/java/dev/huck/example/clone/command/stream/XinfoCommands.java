@@ -46,17 +46,15 @@ public final class XinfoCommands {
     private void stream(ReadContext context, Command command, Reply reply) {
         StreamValue stream = find(context, command);
         if (command.count() == 2) {
-            reply.map(10);
-            writeNumbers(reply, stream);
-            field(reply, "groups", stream.groups().size());
+            writeNumbers(context, reply, stream, 3);
+            field(reply, "groups", stream.countGroups());
             writeEnd(reply, "first-entry", stream.entry(stream.firstId()));
             writeEnd(reply, "last-entry", stream.entry(stream.topId()));
             return;
         }
         long limit = parseFullCount(command);
         List<StreamEntry> entries = stream.range(StreamId.MIN, StreamId.MAX, limit);
-        reply.map(9);
-        writeNumbers(reply, stream);
+        writeNumbers(context, reply, stream, 2);
         reply.text("entries");
         StreamEntry.write(reply, entries);
         List<ConsumerGroup> groups = stream.groups();
@@ -74,7 +72,10 @@ public final class XinfoCommands {
         return count < 0 ? DEFAULT_FULL_COUNT : count == 0 ? Long.MAX_VALUE : count;
     }
 
-    private static void writeNumbers(Reply reply, StreamValue stream) {
+    /** Begins the map of {@code XINFO STREAM}, to which the caller adds the given number of fields. */
+    private static void writeNumbers(ReadContext context, Reply reply, StreamValue stream, int moreFields) {
+        boolean hasIdmp = !CommandVersionGate.isBeforeRedis8(context);
+        reply.map((hasIdmp ? 13 : 7) + moreFields);
         long blocks = stream.blocks().count();
         field(reply, "length", stream.length());
         // The clone has no radix tree, but clients expect these fields.
@@ -84,6 +85,15 @@ public final class XinfoCommands {
         field(reply, "max-deleted-entry-id", stream.lastDeleted().toString());
         field(reply, "entries-added", stream.added());
         field(reply, "recorded-first-entry-id", stream.firstId().toString());
+        if (hasIdmp) {
+            IdempotentIds ids = stream.idempotentIds();
+            field(reply, "idmp-duration", ids.seconds());
+            field(reply, "idmp-maxsize", ids.maxSize());
+            field(reply, "pids-tracked", ids.countProducers());
+            field(reply, "iids-tracked", ids.size());
+            field(reply, "iids-added", ids.added());
+            field(reply, "iids-duplicates", ids.duplicates());
+        }
     }
 
     private static void writeEnd(Reply reply, String name, @Nullable StreamEntry entry) {
@@ -98,10 +108,14 @@ public final class XinfoCommands {
     private static void writeInFull(
             ReadContext context, Reply reply, StreamValue stream, ConsumerGroup group, long limit) {
         boolean hasActiveTime = !CommandVersionGate.isBeforeRedis74(context);
-        reply.map(7);
+        boolean hasReleased = !CommandVersionGate.isBeforeRedis8(context);
+        reply.map(hasReleased ? 8 : 7);
         field(reply, "name", group.name());
         writePosition(context, reply, stream, group);
         field(reply, "pel-count", group.countPending());
+        if (hasReleased) {
+            field(reply, "nacked-count", group.queue().countReleased());
+        }
         writePending(reply, group.pending(null, StreamId.MIN, limit), true);
         List<GroupConsumer> consumers = group.consumers();
         reply.text("consumers");

@@ -30,8 +30,33 @@ public final class XreadCommand {
     private final StreamCommands streams;
     private final BlockingStreamReads blocking;
 
-    /** The entries to return from one of the streams that a command names. */
-    record StreamReadResult(int stream, List<StreamEntry> entries) {}
+    /**
+     * The entries to return from one of the streams that a command names.
+     *
+     * @param claimed describes the first entries, which {@code CLAIM} has taken; null without that option
+     */
+    record StreamReadResult(int stream, List<StreamEntry> entries, @Nullable List<Claimed> claimed) {
+        StreamReadResult(int stream, List<StreamEntry> entries) {
+            this(stream, entries, null);
+        }
+
+        private void write(Reply reply) {
+            if (claimed == null) {
+                StreamEntry.write(reply, entries);
+                return;
+            }
+            reply.array(entries.size());
+            for (int i = 0; i < entries.size(); i++) {
+                reply.array(4);
+                entries.get(i).writeParts(reply);
+                reply.integer(i < claimed.size() ? claimed.get(i).idle : 0);
+                reply.integer(i < claimed.size() ? claimed.get(i).deliveries : 0);
+            }
+        }
+    }
+
+    /** The idle time and the delivery count that a pending entry had when it was claimed. */
+    record Claimed(long idle, long deliveries) {}
 
     public XreadCommand(Database database, StreamCommands streams, ReadyKeys readyKeys) {
         this.database = database;
@@ -184,7 +209,7 @@ public final class XreadCommand {
         for (StreamReadResult each : found) {
             reply.entry();
             reply.bulk(options.key(each.stream));
-            StreamEntry.write(reply, each.entries);
+            each.write(reply);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.command.stream.XreadCommand.Claimed;
 import dev.huck.example.clone.command.stream.XreadCommand.StreamReadResult;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
@@ -18,6 +19,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
  * {@code XREADGROUP}: delivers each new entry to one consumer of a group. The entry stays pending until it is
@@ -44,6 +46,7 @@ public final class XreadgroupCommand {
                         "GROUP group consumer",
                         "[COUNT count]",
                         "[BLOCK milliseconds]",
+                        "[CLAIM min-idle-time]",
                         "[NOACK]",
                         "STREAMS key ...",
                         "id ...")
@@ -56,7 +59,30 @@ public final class XreadgroupCommand {
                 isWakeupOfRedis70(context) ? findFirstReady(context, options) : find(context, options);
         if (!found.isEmpty() || !blocking.tryBlock(context, options)) {
             XreadCommand.write(reply, options, found);
+        } else if (options.minIdle() != StreamReadOptions.NO_CLAIM) {
+            for (int i = 0; i < options.size(); i++) {
+                scheduleClaim(context, options, options.key(i));
+            }
         }
+    }
+
+    /**
+     * Lets a tick wake the blocked command when it can claim its first entry. All nodes make this change, and a needless wakeup is harmless.
+     */
+    private void scheduleClaim(WriteContext context, StreamReadOptions options, byte[] key) {
+        StoredValue old = Objects.requireNonNull(database.peek(context, key));
+        StreamValue stream = streams.of(old);
+        ConsumerGroup group = Objects.requireNonNull(stream.group(options.group()));
+        group.queue().visit(id -> {
+            if (!stream.contains(id)) {
+                return true;
+            }
+            long delivered =
+                    Math.max(0, Objects.requireNonNull(group.pending(id)).delivered());
+            stream.scheduleAt(delivered + Math.min(options.minIdle(), Long.MAX_VALUE - delivered));
+            return false;
+        });
+        streams.storeSchedule(key, old, stream);
     }
 
     /** Since Redis 7.2, a woken command runs like a new one. */
@@ -78,6 +104,13 @@ public final class XreadgroupCommand {
             var unused = options.id(i);
             all.add(stream);
         }
+        // As in Redis, a stream whose history is read turns CLAIM off for itself and the following streams.
+        int claiming = 0;
+        while (options.minIdle() != StreamReadOptions.NO_CLAIM
+                && claiming < all.size()
+                && options.id(claiming) == null) {
+            Objects.requireNonNull(all.get(claiming++).group(options.group())).completeQueue(database.memoryGuard());
+        }
         List<StreamReadResult> found = new ArrayList<>();
         CommandHeapGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
         for (int i = 0; i < options.size(); i++) {
@@ -87,11 +120,20 @@ public final class XreadgroupCommand {
             try (StreamEffects effects = StreamEffects.of(context, database.effects(), options.key(i))) {
                 group.describeChanges(effects);
                 StreamId after = options.id(i);
-                List<StreamEntry> entries = after == null
-                        ? deliverNew(context, options, i, stream, group, allocations)
-                        : deliverPending(context, options, i, stream, group, after, allocations);
+                List<Claimed> claimed = i < claiming ? new ArrayList<>() : null;
+                List<StreamEntry> entries = new ArrayList<>();
+                if (claimed != null) {
+                    claim(context, options, i, stream, group, allocations, (entry, before) -> {
+                        entries.add(entry);
+                        claimed.add(before);
+                    });
+                }
+                entries.addAll(
+                        after == null
+                                ? deliverNew(context, options, i, stream, group, allocations, entries.size())
+                                : deliverPending(context, options, i, stream, group, after, allocations));
                 if (after != null || !entries.isEmpty()) {
-                    found.add(new StreamReadResult(i, entries));
+                    found.add(new StreamReadResult(i, entries, claimed));
                 }
             }
         }
@@ -111,7 +153,7 @@ public final class XreadgroupCommand {
                 throw new CommandException("NOGROUP the consumer group this client was blocked on no longer exists");
             }
             List<StreamEntry> entries = deliverNew(
-                    context, options, i, stream, group, database.memoryGuard().newCounter());
+                    context, options, i, stream, group, database.memoryGuard().newCounter(), 0);
             if (!entries.isEmpty()) {
                 return List.of(new StreamReadResult(i, entries));
             }
@@ -119,16 +161,57 @@ public final class XreadgroupCommand {
         return List.of();
     }
 
-    /** Delivers entries that no consumer of the group has received yet. */
+    /** Delivers the pending entries that have been idle long enough. Those that were deleted from the stream stay as they are. */
+    private void claim(
+            WriteContext context,
+            StreamReadOptions options,
+            int which,
+            StreamValue stream,
+            ConsumerGroup group,
+            CommandHeapGuard.AllocationCounter allocations,
+            BiConsumer<StreamEntry, Claimed> receiver) {
+        long now = ExpiryIndex.now(context);
+        List<PendingEntry> taken = new ArrayList<>();
+        group.queue().visit(id -> {
+            PendingEntry pending = Objects.requireNonNull(group.pending(id));
+            if (pending.idle(now) < options.minIdle() || allocations.isFull()) {
+                return false;
+            }
+            StreamEntry entry = stream.entry(id);
+            if (entry != null) {
+                allocations.count(entry.size() + pending.consumer().length);
+                receiver.accept(entry, new Claimed(pending.idle(now), pending.deliveries()));
+                taken.add(pending);
+            }
+            return taken.size() < options.maxEntries(false);
+        });
+        byte[] consumer = options.consumer();
+        if (!taken.isEmpty()) {
+            groups.touchConsumer(context, options.key(which), group, consumer, true);
+        }
+        for (PendingEntry pending : taken) {
+            group.putPending(
+                    context,
+                    new PendingEntry(
+                            pending.id(), consumer, now, PendingEntry.incremented(context, pending.deliveries())));
+        }
+    }
+
+    /**
+     * Delivers entries that no consumer of the group has received yet.
+     *
+     * @param claimed the number of entries that count towards {@code COUNT} already
+     */
     private List<StreamEntry> deliverNew(
             WriteContext context,
             StreamReadOptions options,
             int which,
             StreamValue stream,
             ConsumerGroup group,
-            CommandHeapGuard.AllocationCounter allocations) {
-        List<StreamEntry> entries =
-                stream.after(group.lastDelivered(), options.maxEntries(isWakeupOfRedis70(context)), allocations);
+            CommandHeapGuard.AllocationCounter allocations,
+            int claimed) {
+        List<StreamEntry> entries = stream.after(
+                group.lastDelivered(), options.maxEntries(isWakeupOfRedis70(context)) - claimed, allocations);
         byte[] consumer = options.consumer();
         if (entries.isEmpty()) {
             if (!context.hasWaited() && !CommandVersionGate.isBeforeRedis74(context)) {
@@ -146,7 +229,7 @@ public final class XreadgroupCommand {
             read = progress.entriesReadAfter(read, previous, entry.id());
             previous = entry.id();
             if (options.needsAck()) {
-                group.putPending(new PendingEntry(entry.id(), consumer, ExpiryIndex.now(context), 1));
+                group.putPending(context, new PendingEntry(entry.id(), consumer, ExpiryIndex.now(context), 1));
             }
         }
         group.moveTo(entries.get(entries.size() - 1).id(), read);
@@ -174,7 +257,12 @@ public final class XreadgroupCommand {
             allocations.count(entry == null ? 0 : entry.size());
             if (entry != null) {
                 group.putPending(
-                        new PendingEntry(pending.id(), consumer, ExpiryIndex.now(context), pending.deliveries() + 1));
+                        context,
+                        new PendingEntry(
+                                pending.id(),
+                                consumer,
+                                ExpiryIndex.now(context),
+                                PendingEntry.incremented(context, pending.deliveries())));
             }
             entries.add(entry == null ? StreamEntry.deleted(pending.id()) : entry);
         }
