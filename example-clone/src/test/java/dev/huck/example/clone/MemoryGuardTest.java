@@ -314,4 +314,48 @@ class MemoryGuardTest {
         assertEquals(dataBytes, machine.database().estimatedBytes());
         assertFalse(node.line(pop + " 50").isError());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CommandVersionGate.NODE_LIMITS_VERSION, CommandVersionGate.REDIS_8_VERSION})
+    void transactionOfManySmallGrowingCommandsStopsAtHalfOfTheHeapFromVersion6On(int version) {
+        node.version(version);
+        node.line("SET first 1");
+        node.line("MULTI");
+        for (int i = 0; i < 5000; i++) {
+            node.send("SETRANGE", "key" + i, 1300, "x");
+        }
+        node.line("EXEC");
+        long dataBytes = machine.database().estimatedBytes();
+        assertEquals(version == CommandVersionGate.REDIS_8_VERSION, dataBytes < HEAP / 2 + LONG, dataBytes + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CommandVersionGate.NODE_LIMITS_VERSION, CommandVersionGate.REDIS_8_VERSION})
+    void sourceCodeThatIsTooLongToCompileIsRefusedFromVersion6On(int version) {
+        node.version(version);
+        node.line("SET first 1");
+        String padding = " ".repeat(1 << 20);
+        for (Result reply : List.of(
+                node.send("EVAL", "return 1" + padding, 0),
+                node.send("SCRIPT", "LOAD", "return 2" + padding),
+                node.send("FUNCTION", "LOAD", "#!lua name=a\nredis.register_function('f', function() end)" + padding),
+                node.send("EVAL", "return loadstring('return 3' .. ARGV[1])()", 0, padding))) {
+            boolean isRefused = version == CommandVersionGate.REDIS_8_VERSION;
+            assertEquals(isRefused, reply.isError(), reply::toString);
+            assertEquals(
+                    isRefused, reply.toString().contains("too long to compile: the limit is 1024 KB"), reply::toString);
+        }
+    }
+
+    @Test
+    void commandWithManyKeysSendsItsFirstEventsBeforeItEnds() {
+        node.line("CONFIG-SET notify-keyspace-events E$");
+        List<Object> pairs = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            pairs.addAll(List.of("key" + i % 9_999, 1));
+        }
+        node.send("MSET", pairs.toArray());
+        // The last key is also the first, whose event has been sent by then.
+        assertEquals(10_000, node.published().size());
+    }
 }

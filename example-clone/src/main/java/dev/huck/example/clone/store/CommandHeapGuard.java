@@ -1,6 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.WriteContext;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -30,6 +31,10 @@ public final class CommandHeapGuard {
     /** The overhead of one part of a reply while a follower forwards the reply. */
     private static final int REPLY_PART_OVERHEAD_BYTES = 80;
 
+    /** Compiling dense Lua code takes about half of this many bytes for each byte of the source. */
+    private static final int HEAP_PER_SOURCE_BYTE = 64;
+
+    private static final long MIN_SOURCE_LIMIT_BYTES = 1 << 20;
     private static final long MAX_POPPED_BYTES = 200 << 20;
     /** With this excess, the data stays below the two thirds of the heap at which the engine refuses writes. */
     private static final int EXCESS_DIVISOR = 4;
@@ -135,6 +140,26 @@ public final class CommandHeapGuard {
     /** Returns the maximum size of a string that a command builds, or of a command that a script builds. */
     public long maxStringBytes() {
         return temporaryLimit() / STRING_COPIES;
+    }
+
+    /** Returns the maximum length of Lua source code. The limit ignores the data, because a script may be compiled again later. */
+    public long maxSourceBytes(WriteContext context) {
+        return heap() == 0 || CommandVersionGate.isBeforeRedis8(context)
+                ? Long.MAX_VALUE
+                : Math.max(MIN_SOURCE_LIMIT_BYTES, heap() / HEAP_PER_SOURCE_BYTE);
+    }
+
+    /**
+     * Checks that there is memory to compile a script or library.
+     *
+     * @throws CommandException if the source code is too long
+     */
+    public void checkSource(WriteContext context, byte[] source) {
+        long limit = maxSourceBytes(context);
+        if (source.length > limit) {
+            throw new CommandException("OOM the script is too long to compile: the limit is " + (limit >> 10)
+                    + " KB. Pass its data as arguments, or start all nodes with a larger heap (-Xmx)");
+        }
     }
 
     /**

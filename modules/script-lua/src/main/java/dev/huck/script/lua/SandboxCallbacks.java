@@ -86,10 +86,7 @@ final class SandboxCallbacks {
             stack.lua.lua_pushlightuserdata(stack.state, (long) stack.number(1));
             return 1;
         });
-        add("prepareSource", stack -> {
-            stack.push(ScriptCompiler.preventFolding(stack.bytes(1)));
-            return 1;
-        });
+        add("prepareSource", this::prepareSource);
         add("prepareCode", stack -> {
             stack.push(ChunkRewriter.rewrite(stack.view(1), true));
             return 1;
@@ -237,6 +234,16 @@ final class SandboxCallbacks {
 
     private static int reply(LuaStack stack, double value) {
         stack.lua.lua_pushnumber(stack.state, value);
+        return 1;
+    }
+
+    private int prepareSource(LuaStack stack) {
+        long limit = run == null ? Long.MAX_VALUE : run.longestSource();
+        if (stack.view(1).remaining() > limit) {
+            throw new LuaLibraryException("the code is too long to compile: the limit is " + (limit >> 10)
+                    + " KB. Split it, or start all nodes with a larger heap (-Xmx)");
+        }
+        stack.push(ScriptCompiler.preventFolding(stack.bytes(1)));
         return 1;
     }
 

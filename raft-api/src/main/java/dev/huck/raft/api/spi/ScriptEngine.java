@@ -81,6 +81,15 @@ public interface ScriptEngine extends AutoCloseable {
         }
 
         /**
+         * The maximum length of source code that the script compiles while it runs, in bytes.
+         *
+         * @return a limit that is the same on every node; by default, only the script engine's own limit applies
+         */
+        default long longestSource() {
+            return Long.MAX_VALUE;
+        }
+
+        /**
          * The number of steps after which the script is stopped; a step is roughly one instruction. The limit may
          * change while the script runs. Revision 1 of the Lua engine has a fixed limit instead.
          *

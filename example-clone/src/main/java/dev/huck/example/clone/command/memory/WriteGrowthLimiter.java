@@ -16,6 +16,10 @@ import dev.huck.raft.api.WriteHandler;
 public final class WriteGrowthLimiter {
     private static final long MAX_GROWTH_BYTES = 256 << 20;
     private static final long NOT_MEASURED = -1;
+    /** An upper bound on the memory overhead of one stored argument. */
+    private static final int MAX_ARGUMENT_OVERHEAD_BYTES = 128;
+    /** A transaction may add the heap's size divided by this number without a check, beyond its own arguments. */
+    private static final int UNCHECKED_HEAP_DIVISOR = 64;
 
     private final Database database;
     private CommandTable commands = CommandTable.EMPTY;
@@ -27,6 +31,8 @@ public final class WriteGrowthLimiter {
      * skip the measurement.
      */
     private long initialDataBytes;
+    /** The most memory that the arguments of the nested commands so far take when they are stored. */
+    private long argumentBytes;
 
     public WriteGrowthLimiter(Database database) {
         this.database = database;
@@ -54,8 +60,9 @@ public final class WriteGrowthLimiter {
                 isImport = command.name().equals("import");
                 isLimited = !isImport;
                 initialDataBytes = NOT_MEASURED;
+                argumentBytes = 0;
             } else if (isLimited) {
-                admit(command);
+                admit(context, command);
             }
             boolean wasLimited = isLimited;
             isLimited = isLimited && !isLimitedByHeap(context, command);
@@ -76,7 +83,7 @@ public final class WriteGrowthLimiter {
                 && !CommandVersionGate.isBeforeRedis74(context);
     }
 
-    private void admit(Command part) {
+    private void admit(WriteContext context, Command part) {
         long dataBytes = database.estimatedBytes();
         if (initialDataBytes == NOT_MEASURED) {
             initialDataBytes = dataBytes;
@@ -84,5 +91,16 @@ public final class WriteGrowthLimiter {
             throw new CommandException("ERR this script or transaction has added more than " + (MAX_GROWTH_BYTES >> 20)
                     + " MB of data, which is the limit; split it into several");
         }
+        // The guard does not check a command that adds only a few kilobytes, but a transaction may have many such
+        // commands.
+        long heap = database.settings().heapSize();
+        long excess = dataBytes - initialDataBytes - argumentBytes;
+        if (heap != 0
+                && excess > heap / UNCHECKED_HEAP_DIVISOR
+                && !CommandVersionGate.isBeforeRedis8(context)
+                && KeyEvictor.needsMemory(commands.spec(part))) {
+            database.memoryGuard().checkFurtherGrowth(excess, part.encodedLength());
+        }
+        argumentBytes += 2L * part.encodedLength() + (long) MAX_ARGUMENT_OVERHEAD_BYTES * part.count();
     }
 }

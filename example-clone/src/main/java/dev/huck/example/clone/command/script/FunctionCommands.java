@@ -101,6 +101,7 @@ final class FunctionCommands {
     private void load(WriteContext context, Command command, Reply reply) throws IOException {
         CommandVersionGate.requireScripts(context.version(), command);
         byte[] source = command.bytes(command.count() - 1);
+        memoryGuard.checkSource(context, source);
         boolean replaces = command.count() > 2;
         libraries.check(FunctionLibrary.LibraryHeader.of(source).name(), replaces);
         FunctionLibrary library = scripts.library(source, ScriptCommands.revision(context));
@@ -209,6 +210,7 @@ final class FunctionCommands {
         List<FunctionLibrary> restored = new ArrayList<>();
         for (byte[] source : FunctionDumpFormat.read(
                 command.bytes(1), memoryGuard.maxStringBytes(), CommandVersionGate.acceptsRedis810Payloads(context))) {
+            memoryGuard.checkSource(context, source);
             restored.add(scripts.library(source, ScriptCommands.revision(context)));
         }
         libraries.add(

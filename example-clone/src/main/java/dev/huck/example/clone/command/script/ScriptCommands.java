@@ -232,6 +232,7 @@ public final class ScriptCommands {
             }
         } else {
             script = cache.named(command.bytes(0));
+            database.memoryGuard().checkSource(context, script.source());
         }
         ScriptShebang header = ScriptShebang.of(script.source());
         Script code = new Script(script.name(), header.code());
@@ -357,6 +358,7 @@ public final class ScriptCommands {
     private void load(WriteContext context, Command command, Reply reply) throws IOException {
         CommandVersionGate.requireScripts(context.version(), command);
         byte[] source = command.bytes(1);
+        database.memoryGuard().checkSource(context, source);
         Script script = new Script(ReplicatedScriptCache.name(source), source);
         engine(revision(context))
                 .check(new Script(script.name(), ScriptShebang.of(source).code()));

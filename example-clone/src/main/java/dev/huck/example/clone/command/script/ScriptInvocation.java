@@ -244,6 +244,11 @@ final class ScriptInvocation implements ScriptEngine.Run {
     }
 
     @Override
+    public long longestSource() {
+        return memoryGuard.maxSourceBytes(context);
+    }
+
+    @Override
     public long longest() {
         memoryGuard.expectShortage(); // The script engine does not tell whether the string is too long.
         return memoryGuard.maxStringBytes();
