@@ -3,10 +3,8 @@ package dev.huck.example.clone.migrate;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
-import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,29 +32,35 @@ final class ClusterImport {
         void run() throws Exception;
     }
 
+    /** Begins or resumes the import in a group. */
+    interface Beginning {
+        void run(int group, RedisImportSession session) throws InterruptedException;
+    }
+
     private final List<RedisImportSession> sessions = new ArrayList<>();
     private final List<MigrationBatchQueue> queues = new ArrayList<>();
     /** The position of each group that has all dumps. */
     private final Map<Integer, MigrationPosition> applied = new ConcurrentHashMap<>();
 
-    private final ExistingDataPolicy existingData;
+    private final List<Thread> threads = new ArrayList<>();
+    private final StreamRouting routing;
+    private Beginning beginning = (group, session) -> {};
     private volatile boolean hasBegun;
     /** The number of groups in which this run has begun or resumed. */
     private final AtomicInteger begun = new AtomicInteger();
 
-    /**
-     * Prepares an import.
-     *
-     * @param layout the {@link SourceMasters#layout} of the source
-     * @param sources the number of servers that are followed; 1 for files
-     */
-    ClusterImport(List<MigrationTargetClient> groups, ExistingDataPolicy existingData, String layout, int sources) {
-        this.existingData = existingData;
-        for (MigrationTargetClient group : groups) {
-            boolean hasSharedState = groups.size() > 1 && sessions.isEmpty();
-            sessions.add(new RedisImportSession(group, hasSharedState ? RedisImportCommands.SHARED_RUN_PREFIX : ""));
-            queues.add(new MigrationBatchQueue(layout, sources));
+    ClusterImport(List<MigrationTargetClient> groups, StreamRouting routing) {
+        this.routing = routing;
+        for (int group = 0; group < groups.size(); group++) {
+            String prefix = groups.size() > 1 && group == 0 ? RedisImportCommands.SHARED_RUN_PREFIX : "";
+            sessions.add(new RedisImportSession(groups.get(group), prefix, routing.firstStreamOf(group)));
+            queues.add(new MigrationBatchQueue(routing, group));
         }
+    }
+
+    /** Sets what {@link #begin} does. */
+    void beginWith(Beginning inEachGroup) {
+        beginning = inEachGroup;
     }
 
     /** Whether any group may be refusing writes because of this import. */
@@ -67,21 +71,21 @@ final class ClusterImport {
     /** Begins the import in all groups, unless it has begun. The default group is first, so it always shows an import. */
     synchronized void begin() throws InterruptedException {
         while (!hasBegun) {
-            sessions.get(begun.get()).begin(existingData);
+            beginning.run(begun.get(), sessions.get(begun.get()));
             hasBegun = begun.incrementAndGet() == sessions.size();
         }
     }
 
-    /** Takes over from an earlier run, which has a position in every group. */
-    void resume(List<RedisImportStatus> earlier) throws InterruptedException {
-        for (int group = 0; group < sessions.size(); group++) {
-            MigrationPosition position = Objects.requireNonNull(
-                    sessions.get(group).resume(earlier.get(group)).position());
-            queues.get(group).resumeFrom(position);
-            applied.put(group, position);
-            begun.incrementAndGet();
-        }
-        hasBegun = true;
+    /** Continues a group's copy where the earlier run has left it. */
+    void resume(int group, RedisImportStatus earlier) {
+        MigrationPosition position = Objects.requireNonNull(earlier.position());
+        queues.get(group).resumeFrom(position);
+        applied.put(group, position);
+    }
+
+    /** See {@link MigrationBatchQueue#keepPositionsInOtherStreams}. */
+    void keepPositionsInOtherStreams(int group, MigrationPosition old) {
+        queues.get(group).keepPositionsInOtherStreams(old);
     }
 
     /** Ends the import. The default group is last, so that it shows an import until all shards accept writes. */
@@ -91,15 +95,21 @@ final class ClusterImport {
         }
     }
 
-    /** Returns the position in a source that all groups have reached; null until they have all dumps. Thread-safe. */
+    /** Returns the position in a source that all its groups have reached; null until they have their dumps. Thread-safe. */
     @Nullable
     RedisReplicationPosition applied(int source) {
-        return applied.size() < sessions.size()
-                ? null
-                : applied.values().stream()
-                        .map(position -> position.sources().get(source))
-                        .min(Comparator.comparingLong(RedisReplicationPosition::offset))
-                        .orElseThrow();
+        RedisReplicationPosition least = null;
+        for (int group = 0; group < sessions.size(); group++) {
+            if (routing.feeds(source, group)) {
+                MigrationPosition position = applied.get(group);
+                if (position == null) {
+                    return null;
+                }
+                RedisReplicationPosition own = position.sources().get(source);
+                least = least == null || own.offset() < least.offset() ? own : least;
+            }
+        }
+        return least;
     }
 
     /**
@@ -123,15 +133,16 @@ final class ClusterImport {
 
     /**
      * Runs the readers, which call {@link #add}, and sends their commands until one of them returns. The import begins with the
-     * first command at the latest. The threads are not stopped, because the process exits afterwards.
+     * first command at the latest. The threads go on until {@link #stop}.
      *
      * @param onApplied called on any thread after a group has applied commands
      * @param onPoll called regularly on this thread
      * @return false if another client has ended the import
      */
     boolean copy(List<Task> readers, Runnable onApplied, Runnable onPoll) throws InterruptedException {
-        for (Task reader : readers) {
-            start("reader", this::fail, () -> {
+        for (int i = 0; i < readers.size(); i++) {
+            Task reader = readers.get(i);
+            start("reader", i < routing.streams() ? i : -1, this::fail, () -> {
                 reader.run();
                 queues.forEach(queue -> queue.end(null));
             });
@@ -140,7 +151,7 @@ final class ClusterImport {
         AtomicInteger unfinished = new AtomicInteger(sessions.size());
         for (int i = 0; i < sessions.size(); i++) {
             int group = i;
-            start("sender", outcome::completeExceptionally, () -> {
+            start("sender", routing.firstStreamOf(group), outcome::completeExceptionally, () -> {
                 boolean isComplete = send(group, onApplied);
                 if (!isComplete || unfinished.decrementAndGet() == 0) {
                     outcome.complete(isComplete);
@@ -180,7 +191,24 @@ final class ClusterImport {
         return true;
     }
 
-    private static void start(String name, Consumer<MigrationException> onFailure, Task task) {
+    /**
+     * Ends the threads of {@link #copy}, and waits for them.
+     *
+     * @param closeSockets wakes the readers that an interrupt does not wake
+     */
+    void stop(Runnable closeSockets) throws InterruptedException {
+        threads.forEach(Thread::interrupt);
+        for (Thread thread : threads) {
+            while (thread.isAlive()) { // The replication library may swallow an interrupt, or just be connecting.
+                thread.interrupt();
+                closeSockets.run();
+                thread.join(POSITION_INTERVAL_MILLIS);
+            }
+        }
+    }
+
+    /** @param stream the stream whose commands the thread handles */
+    private void start(String name, int stream, Consumer<MigrationException> onFailure, Task task) {
         Thread thread = new Thread(
                 () -> {
                     try {
@@ -188,7 +216,8 @@ final class ClusterImport {
                     } catch (MigrationException e) {
                         onFailure.accept(e);
                     } catch (OutOfMemoryError e) {
-                        onFailure.accept(new MigrationException(
+                        onFailure.accept(new NewCopyException(
+                                stream,
                                 "a value is too large for this program's memory: set HUCK_JVM=-Xmx4g, or more"));
                     } catch (Exception | Error e) {
                         onFailure.accept(new MigrationException(MigrationException.reason(e)));
@@ -196,6 +225,7 @@ final class ClusterImport {
                 },
                 name);
         thread.setDaemon(true);
+        threads.add(thread);
         thread.start();
     }
 }

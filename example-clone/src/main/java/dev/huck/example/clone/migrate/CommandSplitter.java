@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +94,27 @@ final class CommandSplitter {
         return parts;
     }
 
+    /** Names two keys in different slots, if a cluster with shards would refuse these commands as one transaction. */
+    Optional<String> keysInTwoSlots(List<DatabaseCommand> transaction) {
+        List<byte[]> keys = shards == 0
+                ? List.of()
+                : transaction.stream()
+                        .map(DatabaseCommand::command)
+                        .flatMap(command ->
+                                Stream.ofNullable(commands.spec(command)).flatMap(spec -> keysOf(spec, command)))
+                        .toList();
+        return keys.stream()
+                .filter(key -> HashSlot.of(key) != HashSlot.of(keys.get(0)))
+                .findFirst()
+                .map(other -> "'" + RdbFile.text(keys.get(0)) + "' and '" + RdbFile.text(other) + "'");
+    }
+
+    private static Stream<byte[]> keysOf(CommandSpec spec, Command command) {
+        return spec.keySpecs().stream()
+                .filter(keys -> !keys.access().contains("not_key"))
+                .flatMap(keys -> Arrays.stream(keys.places(command)).mapToObj(command::bytes));
+    }
+
     private Map<Integer, Command> split(int database, Command command) {
         switch (command.name()) {
             case "function", "script" -> {
@@ -106,11 +129,7 @@ final class CommandSplitter {
         if (spec == null || !spec.arity().accepts(command.count())) {
             throw refusal(command, "which Huck lacks");
         }
-        int[] slots = spec.keySpecs().stream()
-                .filter(keys -> !keys.access().contains("not_key"))
-                .flatMapToInt(keys -> Arrays.stream(keys.places(command)))
-                .map(place -> HashSlot.of(command.bytes(place)))
-                .toArray();
+        int[] slots = keysOf(spec, command).mapToInt(HashSlot::of).toArray();
         if (usedSlots != null) {
             if (slots.length == 0) {
                 throw refusal(command, "which would also act on the keys of the other masters");

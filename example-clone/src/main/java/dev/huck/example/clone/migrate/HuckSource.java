@@ -3,7 +3,6 @@ package dev.huck.example.clone.migrate;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,31 +33,6 @@ final class HuckSource implements MigrationSource {
 
     private final List<GroupStream> streams;
 
-    /** The reply to {@code REPLICATION STATUS}. */
-    private record Status(String id, long offset, Map<String, Long> endsOfEarlierIds, String movedTo, boolean isStandby)
-            implements StreamEnd {
-        static Status of(MigrationTargetClient group) throws InterruptedException {
-            List<Result> map = ((Result.Array) group.retry(() -> group.call("REPLICATION", "STATUS"))).elements();
-            Map<String, Long> earlier = new HashMap<>();
-            for (Result each : ((Result.Array) map.get(5)).elements()) {
-                List<Result> pair = ((Result.Array) each).elements();
-                earlier.put(pair.get(0).asString(), pair.get(1).asLong());
-            }
-            return new Status(
-                    map.get(1).asString(),
-                    map.get(3).asLong(),
-                    earlier,
-                    map.get(7).asString(),
-                    map.get(9).asLong() != 0);
-        }
-
-        @Override
-        public boolean sharesHistoryWith(RedisReplicationPosition position) {
-            return position.replicationId().equals(id)
-                    || position.offset() <= endsOfEarlierIds.getOrDefault(position.replicationId(), -1L);
-        }
-    }
-
     private record GroupStream(MigrationTargetClient client, String title) implements SourceStream {
         @Override
         public ServerEndpoint server(int failures) {
@@ -73,62 +47,17 @@ final class HuckSource implements MigrationSource {
 
         @Override
         public StreamEnd end() throws InterruptedException {
-            return Status.of(client);
+            return HuckStreamStatus.of(client);
+        }
+
+        @Override
+        public long backlogBytes() throws InterruptedException {
+            return Long.parseLong(client.info("follow").getOrDefault("followed_backlog_bytes", "0"));
         }
 
         @Override
         public String toString() {
             return title;
-        }
-    }
-
-    private final class Fence implements SourceFence {
-        @Override
-        public boolean inspect(MigrationTargetClient target, MigrationProgressPrinter printer)
-                throws InterruptedException {
-            List<String> nodes =
-                    target.knownNodes().stream().map(ServerEndpoint::toString).toList();
-            boolean isSet = false;
-            for (MigrationTargetClient group : groups) {
-                Status status = Status.of(group);
-                if (status.isStandby()) {
-                    throw new MigrationException(
-                            HuckSource.this
-                                    + " is itself a standby, so writes can't be stopped there: switch over to it first, or promote it");
-                } else if (!status.movedTo().isEmpty()
-                        && Stream.of(status.movedTo().split(",", -1)).noneMatch(nodes::contains)) {
-                    throw new MigrationException(
-                            "the data of " + HuckSource.this + " has already moved to " + status.movedTo()
-                                    + ", whose later writes this cluster lacks: follow that cluster with --replace. To let this cluster accept writes anyway, use --finish");
-                }
-                isSet |= !status.movedTo().isEmpty();
-            }
-            return isSet;
-        }
-
-        @Override
-        public void set(String target) throws InterruptedException {
-            call(groups.get(0), "REPLICATION", "FENCE", target);
-        }
-
-        @Override
-        public boolean remove() throws InterruptedException {
-            try {
-                call(groups.get(0), "REPLICATION", "UNFENCE");
-                return true;
-            } catch (MigrationException e) {
-                return false;
-            }
-        }
-
-        @Override
-        public String undo() {
-            return "REPLICATION UNFENCE";
-        }
-
-        @Override
-        public boolean isDurable() {
-            return true;
         }
     }
 
@@ -141,7 +70,7 @@ final class HuckSource implements MigrationSource {
                         .map(shard -> new GroupStream(shard, shard.group() + " of " + cluster.addresses()))
                         .toList();
         try {
-            Status.of(cluster);
+            HuckStreamStatus.of(cluster);
         } catch (MigrationException e) {
             throw new MigrationException(
                     e.getMessage()
@@ -165,8 +94,22 @@ final class HuckSource implements MigrationSource {
     }
 
     @Override
-    public List<String> otherDatabases() throws InterruptedException {
-        return SourceRedis.otherDatabases(call(groups.get(0), "INFO", "keyspace"));
+    public List<String> databases() throws InterruptedException {
+        return SourceRedis.databases(call(groups.get(0), "INFO", "keyspace"));
+    }
+
+    @Override
+    public List<String> identities() throws InterruptedException {
+        String id = clusterId(groups.get(0));
+        if (id.isEmpty() || id.equals("0")) {
+            throw new MigrationException(this + " is starting, or belongs to no cluster");
+        }
+        return List.of(id);
+    }
+
+    @Override
+    public List<ServerEndpoint> endpoints() {
+        return groups.get(0).knownNodes();
     }
 
     @Override
@@ -242,7 +185,7 @@ final class HuckSource implements MigrationSource {
 
     @Override
     public SourceFence fence() {
-        return new Fence();
+        return new HuckFence(groups);
     }
 
     @Override

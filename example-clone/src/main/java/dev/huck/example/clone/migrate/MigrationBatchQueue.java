@@ -39,8 +39,8 @@ final class MigrationBatchQueue {
     private ByteArrayOutputStream open = new ByteArrayOutputStream();
     private boolean isOpen;
     private int database;
-    private final String layout;
-    private final int sources;
+    private final StreamRouting routing;
+    private final int group;
     /** The position of each source whose dump is complete, after the last queued command. */
     private final SortedMap<Integer, RedisReplicationPosition> positions = new TreeMap<>();
 
@@ -49,17 +49,22 @@ final class MigrationBatchQueue {
     private boolean isComplete;
     private @Nullable MigrationException failure;
 
-    /** Creates a queue for a copy of the given number of sources, with their {@link SourceMasters#layout}. */
-    MigrationBatchQueue(String layout, int sources) {
-        this.layout = layout;
-        this.sources = sources;
+    MigrationBatchQueue(StreamRouting routing, int group) {
+        this.routing = routing;
+        this.group = group;
     }
 
     /** Skips all commands up to a position, because the group has already applied them. */
     synchronized void resumeFrom(MigrationPosition applied) {
-        for (int source = 0; source < sources; source++) {
+        for (int source = 0; source < routing.streams(); source++) {
             positions.put(source, applied.sources().get(source));
         }
+    }
+
+    /** Lets the group complete its new copy without waiting for the dumps that have nothing for it. */
+    synchronized void keepPositionsInOtherStreams(MigrationPosition old) {
+        resumeFrom(old);
+        routing.streamsOf(group).forEach(positions::remove);
     }
 
     /**
@@ -71,7 +76,7 @@ final class MigrationBatchQueue {
     synchronized void add(int source, List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after)
             throws InterruptedIOException {
         RedisReplicationPosition before = positions.get(source);
-        if (after != null && before != null && after.offset() <= before.offset()) {
+        if (after != null && before != null && after.offset() <= before.offset() && routing.feeds(source, group)) {
             return;
         }
         try {
@@ -111,7 +116,9 @@ final class MigrationBatchQueue {
     private void seal() {
         full.add(new CommandBatch(
                 open.toByteArray(),
-                positions.size() < sources ? null : new MigrationPosition(layout, List.copyOf(positions.values()))));
+                positions.size() < routing.streams()
+                        ? null
+                        : new MigrationPosition(routing.layout(), List.copyOf(positions.values()))));
         open = new ByteArrayOutputStream();
         isOpen = false;
     }

@@ -172,7 +172,8 @@ public final class MigrationCli {
                         + " for a Redis Cluster or an export, one for each master or shard",
                 "Copies saved data into a running cluster: all databases, times to live and functions. The whole file is"
                         + " checked first. While it is copied, the cluster refuses other writes.");
-        target(spec);
+        cluster(spec, "--to", "HUCK_TO_PASSWORD");
+        flag(spec, "--replace", "delete all the cluster's keys and functions first");
         flag(spec, "--merge", "add to the cluster's data; keys and libraries of the same names are replaced");
         return spec;
     }
@@ -184,8 +185,13 @@ public final class MigrationCli {
                 "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD."
                         + " For a Redis Cluster, any of its nodes. For a Huck cluster, one or more of its nodes",
                 "Copies a running Redis, Valkey or Huck into a running cluster, and keeps the copy up to date. Until the switch,"
-                        + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped.");
-        target(spec);
+                        + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped. If the source"
+                        + " no longer has the writes that the cluster lacks, it takes a new copy.");
+        cluster(spec, "--to", "HUCK_TO_PASSWORD");
+        flag(
+                spec,
+                "--replace",
+                "replace all the cluster's keys and functions, once the copy is complete or needs their memory");
         tls(spec, "--from", "the source");
         flag(
                 spec,
@@ -239,11 +245,6 @@ public final class MigrationCli {
                 .description("show this help")
                 .build());
         return spec;
-    }
-
-    private static void target(CommandSpec spec) {
-        cluster(spec, "--to", "HUCK_TO_PASSWORD");
-        flag(spec, "--replace", "delete all the cluster's keys and functions first");
     }
 
     private static void cluster(CommandSpec spec, String side, String passwordVariable) {

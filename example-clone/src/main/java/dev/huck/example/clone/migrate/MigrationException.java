@@ -3,8 +3,8 @@ package dev.huck.example.clone.migrate;
 import java.io.EOFException;
 import java.net.UnknownHostException;
 
-/** A fatal error of {@code import} or {@code follow}. The message tells the operator what to do. */
-final class MigrationException extends RuntimeException {
+/** An error of {@code import} or {@code follow}, which is fatal unless it is a {@link NewCopyException}. The message tells the operator what to do. */
+class MigrationException extends RuntimeException {
     static final int FAILED = 1;
     static final int USAGE = 2;
     /** The exit code when the import would have to delete existing data of the cluster, or mix with that data. */

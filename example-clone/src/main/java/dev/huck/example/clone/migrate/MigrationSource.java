@@ -17,6 +17,19 @@ interface MigrationSource {
         String group();
 
         StreamEnd end() throws InterruptedException;
+
+        /** Returns about how many bytes before its end the stream can be continued. */
+        long backlogBytes() throws InterruptedException;
+    }
+
+    /** What a source knows about a position of its stream. */
+    enum History {
+        /** The source has had all writes up to the position. */
+        SHARED,
+        /** The source lacks some of these writes. */
+        DIVERGED,
+        /** The source's history does not reach back that far, or belongs to another stream. */
+        UNKNOWN
     }
 
     /** The current end of a stream. */
@@ -26,6 +39,9 @@ interface MigrationSource {
 
         /** Whether the stream has passed through the position. */
         boolean sharesHistoryWith(RedisReplicationPosition position);
+
+        /** Judges a position that was reached before this end was read. */
+        History historyOf(RedisReplicationPosition position);
     }
 
     /** Returns the streams in the order of their slots. */
@@ -34,8 +50,14 @@ interface MigrationSource {
     /** Describes the assignment of slots to several streams; empty for one stream. */
     String layout();
 
-    /** Returns the databases other than 0 that have keys, such as {@code db1}. */
-    List<String> otherDatabases() throws InterruptedException;
+    /** Returns the databases that have keys, such as {@code db1}. */
+    List<String> databases() throws InterruptedException;
+
+    /** Returns the cluster id of a Huck cluster, or the run id of each Redis master. */
+    List<String> identities() throws InterruptedException;
+
+    /** Returns servers that can say what the source is, and what it follows. */
+    List<ServerEndpoint> endpoints();
 
     /** Returns the splitter for one stream's commands. */
     CommandSplitter splitter(int stream, Supplier<CommandTable> commands, int shards, String advice);

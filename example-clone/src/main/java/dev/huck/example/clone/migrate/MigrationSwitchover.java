@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.StandbyCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ final class MigrationSwitchover {
     private final List<MigrationTargetClient> groups;
     private final MigrationProgressPrinter printer;
     private final SourceFence fence;
+    private boolean hasWarned;
 
     MigrationSwitchover(MigrationSource source, List<MigrationTargetClient> groups, MigrationProgressPrinter printer) {
         this.source = source;
@@ -123,6 +125,7 @@ final class MigrationSwitchover {
                 behind = Math.max(behind, bytesBehind(status, ends));
             }
             if (behind == 0) {
+                repeatWarning(statuses.get(0));
                 source.requireUnchanged(); // A replica that was promoted meanwhile accepts writes.
                 return statuses;
             } else if (System.nanoTime() - start > CATCH_UP_TIMEOUT.toNanos()) {
@@ -133,6 +136,13 @@ final class MigrationSwitchover {
         }
     }
 
+    private void repeatWarning(RedisImportStatus status) {
+        if (!hasWarned && !status.warning().isEmpty()) {
+            hasWarned = true;
+            printer.warn(status.warning());
+        }
+    }
+
     private long bytesBehind(RedisImportStatus status, List<MigrationSource.StreamEnd> ends)
             throws InterruptedException {
         MigrationPosition position = status.position();
@@ -140,8 +150,9 @@ final class MigrationSwitchover {
             throw new MigrationException(
                     "the cluster follows no source: run follow first, without --switch or --finish");
         } else if (!status.failure().isEmpty()) {
-            throw new MigrationException(status.failure() + "; run follow again with --replace");
-        } else if (position == null) {
+            throw new MigrationException(
+                    status.failure() + "; let follow take a new copy, and wait until it is up to date");
+        } else if (position == null || status.newCopy() != StandbyCopy.State.NONE) {
             throw new MigrationException(
                     "the cluster's copy is not complete: wait until follow says that it is up to date");
         }
@@ -153,7 +164,8 @@ final class MigrationSwitchover {
             if (!ends.get(master).sharesHistoryWith(reached)
                     && !source.streams().get(master).end().sharesHistoryWith(reached)) {
                 throw new MigrationException("the cluster follows another source than "
-                        + source.streams().get(master) + ", or the source has restarted");
+                        + source.streams().get(master)
+                        + ", or the source's stream has ended: see the output of follow");
             }
             behind += Math.max(0, ends.get(master).offset() - reached.offset());
         }

@@ -69,7 +69,8 @@ final class RedisFileImporter {
                     "an append-only file can't be merged, because commands such as INCR and FLUSHALL would act on the"
                             + " cluster's own keys: let Redis load it, send SAVE, and merge that dump");
         }
-        ClusterImport run = new ClusterImport(groups, mergesCommands ? ExistingDataPolicy.REFUSE : existingData, "", 1);
+        ClusterImport run = new ClusterImport(groups, StreamRouting.FILES);
+        run.beginWith((group, session) -> session.begin(mergesCommands ? ExistingDataPolicy.REFUSE : existingData));
         try {
             run.begin();
             // Expired keys are copied if commands follow, because a command may extend a TTL or read such a key.

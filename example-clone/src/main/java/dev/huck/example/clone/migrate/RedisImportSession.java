@@ -6,6 +6,7 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -21,6 +22,9 @@ final class RedisImportSession {
 
     private static final int MAX_IN_FLIGHT = 16;
 
+    /** A heap may be full for a moment, such as during a snapshot, which is not worth the old copy. */
+    private static final Duration FULL_HEAP_PATIENCE = Duration.ofSeconds(3);
+
     /** The action to take if the cluster already has data. */
     enum ExistingDataPolicy {
         REFUSE,
@@ -30,6 +34,7 @@ final class RedisImportSession {
 
     private final String id;
     private final MigrationTargetClient cluster;
+    private final int stream;
     /** The number of the last step that is known to be applied. */
     private long step;
     /** Whether later steps may have been applied as well. */
@@ -38,7 +43,12 @@ final class RedisImportSession {
     /** The command version of the cluster when this run sent its first step; 0 until then. */
     private long commandVersion;
 
-    RedisImportSession(MigrationTargetClient cluster, String idPrefix) {
+    /** Whether this run loads a new copy that is not yet complete, for which the cluster may drop its old one. */
+    private boolean isLoadingCopy;
+
+    /** @param stream the source's stream that needs a new copy if the group refuses a step */
+    RedisImportSession(MigrationTargetClient cluster, String idPrefix, int stream) {
+        this.stream = stream;
         this.id = idPrefix + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         this.cluster = cluster;
     }
@@ -58,6 +68,18 @@ final class RedisImportSession {
         if (existingData == ExistingDataPolicy.REPLACE) {
             cluster.retry(() -> cluster.call("IMPORT", "FLUSH", id));
         }
+    }
+
+    /**
+     * Begins a new copy, beside the group's data if that is whole.
+     *
+     * @param earlier the group's status, whose run must still be the current one
+     * @param replaces whether the data may be something else than a copy of this source
+     */
+    void beginCopy(RedisImportStatus earlier, SourceRecord source, boolean replaces) throws InterruptedException {
+        String option = String.join(":", replaces ? "REPLACE" : "COPY", earlier.run(), source.toString());
+        cluster.retry(() -> cluster.call("IMPORT", "BEGIN", id, option));
+        isLoadingCopy = true;
     }
 
     /**
@@ -84,16 +106,34 @@ final class RedisImportSession {
      */
     boolean apply(List<CommandBatch> batches) throws InterruptedException {
         long before = step;
+        long start = System.nanoTime();
         return cluster.retry(() -> {
             if ((isInDoubt || batches.isEmpty()) && !isStillActive()) {
                 return false;
             }
             isInDoubt = true;
-            send(batches.subList((int) (step - before), batches.size()));
+            try {
+                send(batches.subList((int) (step - before), batches.size()));
+            } catch (IOException e) {
+                if (isLoadingCopy && isOutOfMemory(e) && System.nanoTime() - start > FULL_HEAP_PATIENCE.toNanos()) {
+                    cluster.call(
+                            "IMPORT", "FLUSH", id); // Drops the old copy, and keeps what has arrived of the new one.
+                }
+                throw e;
+            } catch (MigrationException e) {
+                throw MigrationException.reason(e).contains(" answers: ERR ")
+                        ? new NewCopyException(stream, MigrationException.reason(e))
+                        : e;
+            }
+            isLoadingCopy &= batches.stream().allMatch(batch -> batch.position() == null);
             isInDoubt = false;
             step = before + batches.size();
             return true;
         });
+    }
+
+    private static boolean isOutOfMemory(IOException refusal) {
+        return MigrationException.reason(refusal).startsWith("OOM command not allowed when used memory");
     }
 
     private boolean isStillActive() throws IOException {
@@ -103,7 +143,7 @@ final class RedisImportSession {
         } else if (!status.run().equals(id)) {
             throw new MigrationException("another import or follow has taken over this cluster");
         } else if (!status.failure().isEmpty()) {
-            throw new MigrationException(status.failure());
+            throw new NewCopyException(stream, status.failure());
         }
         step = status.step();
         return true;

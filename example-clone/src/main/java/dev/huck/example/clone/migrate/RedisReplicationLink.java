@@ -9,6 +9,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -35,8 +36,12 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         /** Called when the source continues the replication stream from the requested offset. */
         void onPartialResync();
 
-        /** Called when the source can't continue from the requested offset and sends a full dump instead. */
-        void onFullResync();
+        /**
+         * Called when the source can't continue from the requested offset and sends a full dump instead.
+         *
+         * @param identity one of the {@link MigrationSource#identities}, as the server has reported it on this connection
+         */
+        void onFullResync(String identity);
 
         /** Reads the dump, which contains all writes up to the given replication offset. */
         void dump(InputStream in, String replicationId, long offset) throws IOException;
@@ -49,6 +54,8 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     private final ReplicationListener receiver;
     private final LongSupplier applied;
     private volatile boolean isStreaming;
+    private volatile @Nullable Socket connected;
+    private String identity = "";
 
     /**
      * Creates a link that connects when it is opened.
@@ -95,6 +102,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     @Override
     protected void connect() throws IOException {
         super.connect();
+        connected = socket;
         replyParser = new ReplyParser(inputStream) {
             @Override
             // The library calls this overload only to read replicated commands.
@@ -122,12 +130,27 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         super.establishConnection();
         send(ascii("REPLCONF"), ascii("version"), ascii(VALKEY_VERSION));
         reply();
+        send(ascii("INFO"), ascii(group == null ? "server" : "raft"));
+        identity = SourceRedis.fields(new String(this.<byte[]>reply(), StandardCharsets.UTF_8))
+                .getOrDefault(group == null ? SourceRedis.RUN_ID : HuckSource.CLUSTER_ID, "");
         if (group != null && !group.equals(Groups.DEFAULT)) {
             send(ascii("RAFT"), ascii("GROUP"), ascii("USE"), ascii(group));
             String answer = new String(this.<byte[]>reply(), StandardCharsets.UTF_8);
             if (!answer.equals("OK")) {
                 throw new IOException(answer);
             }
+        }
+    }
+
+    /** Makes {@link #open} fail at once, whereas the library's {@code close} waits for the next command. Thread-safe. */
+    void abort() {
+        Socket current = connected;
+        try {
+            if (current != null) {
+                current.close();
+            }
+        } catch (IOException e) {
+            // The socket is unusable whether or not closing it succeeded.
         }
     }
 
@@ -141,7 +164,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
         switch (words[0]) {
             case "CONTINUE" -> receiver.onPartialResync();
             case "FULLRESYNC" -> {
-                receiver.onFullResync();
+                receiver.onFullResync(identity);
                 configuration.setReplId(words[1]).setReplOffset(Long.parseLong(words[2]));
             }
             case "LOADING", "NOMASTERLINK" -> throw new IOException(reply);

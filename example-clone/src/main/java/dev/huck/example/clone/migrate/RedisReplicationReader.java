@@ -22,17 +22,26 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     /** Another node of a Huck cluster may serve the stream at once. */
     private static final long NEXT_NODE_PAUSE_MILLIS = 50;
 
+    /** A transaction is in memory several times until it is sent, so it may take the heap divided by this number. */
+    private static final int TRANSACTION_HEAP_DIVISOR = 8;
+
+    /** The memory of the objects around a command's bytes. */
+    private static final int COMMAND_OVERHEAD_BYTES = 100;
+
     /** Receives the commands. */
     interface CommandOutput {
         /** Takes one command or transaction, with the position after it; null in the middle of a dump. */
-        void add(List<DatabaseCommand> commands, @Nullable RedisReplicationPosition after) throws IOException;
+        void add(List<DatabaseCommand> commands, boolean isTransaction, @Nullable RedisReplicationPosition after)
+                throws IOException;
     }
 
     private final MigrationSource.SourceStream source;
+    private final int stream;
+    private final String identity;
+    private final boolean hasRedis8;
     private final CommandOutput batches;
     private final MigrationProgressPrinter printer;
     private final RdbToCommands dump;
-    private final boolean hasRedis8;
 
     /** The position after the last command that was added to a batch; null until the whole dump has been added. */
     private @Nullable RedisReplicationPosition position;
@@ -44,25 +53,37 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     /** The commands received since {@code MULTI}; null outside of a transaction. */
     private @Nullable List<DatabaseCommand> transaction;
 
+    private long transactionBytes;
+
     private boolean isDisconnected;
+    private boolean isSourceLoading;
+    private volatile boolean isClosed;
     private volatile @Nullable RedisReplicationLink link;
     private volatile long applied;
 
     /**
      * Creates a reader that resumes from the cluster's position.
      *
-     * @param from the position that the cluster has reached; null if the cluster has no copy yet
+     * @param stream the number of the stream
+     * @param identity the one of the {@link MigrationSource#identities} from which a dump is accepted
+     * @param firstServer selects the server that is asked first
+     * @param from the position that the cluster has reached; null if the cluster needs a dump
      * @param hasRedis8 see {@link RedisImportStatus#hasRedis8}
      */
     RedisReplicationReader(
             MigrationSource.SourceStream source,
+            int stream,
+            String identity,
+            int firstServer,
             @Nullable RedisReplicationPosition from,
-            ExistingDataPolicy existingData,
             boolean hasRedis8,
             CommandOutput batches,
             MigrationProgressPrinter printer) {
         this.source = source;
+        this.stream = stream;
+        this.identity = identity;
         this.hasRedis8 = hasRedis8;
+        failures = firstServer;
         this.batches = batches;
         this.printer = printer;
         position = from;
@@ -70,12 +91,16 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         sourceMillis = from == null ? 0 : from.sourceMillis();
         // Expired keys are copied too, because the source may have extended their TTL since the dump.
         dump = new RdbToCommands(
-                existingData, 0, hasRedis8, command -> batches.add(List.of(command), null), printer::warn);
+                ExistingDataPolicy.REFUSE,
+                0,
+                hasRedis8,
+                command -> batches.add(List.of(command), false, null),
+                printer::warn);
     }
 
-    /** Replicates forever, and returns only by throwing a {@link MigrationException}. */
+    /** Replicates until {@link #close}, or until it throws a {@link MigrationException}. */
     void read() throws InterruptedException {
-        while (true) {
+        while (!isClosed) {
             transaction = null;
             database = position == null ? 0 : position.database();
             RedisReplicationLink next =
@@ -94,16 +119,28 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
                         source + " does not let this user be a replica; it needs +ping +replconf +psync");
             }
             failures += next.hasStreamed() ? 0 : 1;
-            Thread.sleep(source.group() == null ? PAUSE_MILLIS : NEXT_NODE_PAUSE_MILLIS);
+            Thread.sleep(source.group() == null || isSourceLoading ? PAUSE_MILLIS : NEXT_NODE_PAUSE_MILLIS);
+        }
+    }
+
+    /** Thread-safe. */
+    void close() {
+        isClosed = true;
+        RedisReplicationLink current = link;
+        if (current != null) {
+            current.abort();
         }
     }
 
     private void onConnectionLost(String reason) {
-        if (position == null && source.group() != null && hasDumpBegun) {
-            throw new MigrationException(
-                    "the dump of " + source + " has not arrived: " + reason + ". Run follow again with --replace");
+        isSourceLoading = reason.contains("LOADING");
+        if (isClosed) {
+            return;
+        } else if (position == null && source.group() != null && hasDumpBegun) {
+            throw new NewCopyException(stream, "the dump of " + source + " has not arrived: " + reason);
         } else if (position == null && source.group() == null) {
-            throw new MigrationException(
+            throw new NewCopyException(
+                    stream,
                     "the dump of " + source + " has not arrived: " + reason + ". See the source's log: if writes"
                             + " have piled up meanwhile, raise its client-output-buffer-limit for replicas");
         } else if (!isDisconnected && !reason.contains("NOREPLICA")) {
@@ -136,19 +173,20 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
     }
 
     /**
-     * Refuses a full resync if the cluster has a copy. A Redis replica would drop its data, but the source may have
+     * Accepts only a dump that a {@link FollowPlan} has asked for. A Redis replica would drop its data, but the source may have
      * restarted empty, and then the cluster has the only copy.
      */
     @Override
-    public void onFullResync() {
-        if (position != null) {
-            throw new MigrationException(
-                    MigrationException.DATA_CONFLICT,
+    public void onFullResync(String reported) {
+        if (!reported.equals(identity)) {
+            throw new NewCopyException(-1, source + " has restarted, or another server has its address");
+        } else if (position != null) {
+            throw new NewCopyException(
+                    stream,
                     source + " no longer has the writes that the cluster lacks: "
                             + (source.group() == null
-                                    ? "it has restarted, or its repl-backlog-size is too small"
-                                    : "its REPLICATION BACKLOG is too small, nobody has followed it for an hour, or it was restored")
-                            + ". The cluster keeps its data; --replace copies everything again");
+                                    ? "they exceed its repl-backlog-size, or its stream has ended"
+                                    : "they exceed its backlog (backlog-size in REPLICATION STATUS), or its stream has ended"));
         }
         isDisconnected = false;
         printer.print("waiting for the dump of " + source);
@@ -159,14 +197,17 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
         hasDumpBegun = true;
         dump.read(in);
         database = dump.selected();
-        add(List.of(), replicationId, offset);
+        add(List.of(), false, replicationId, offset);
     }
 
     @Override
     public void command(Command command, String replicationId, long offset) throws IOException {
         List<DatabaseCommand> commands = transaction == null ? new ArrayList<>() : transaction;
         switch (command.name()) {
-            case "multi" -> transaction = commands;
+            case "multi" -> {
+                transaction = commands;
+                transactionBytes = 0;
+            }
             case "exec" -> transaction = null;
             case "select" -> database = RdbFile.database(command.integer(0));
             case "ping" -> sourceMillis = command.count() == 1 ? command.integer(0) : 0;
@@ -176,12 +217,23 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
                         .forEach(same -> commands.add(new DatabaseCommand(database, same)));
         }
         if (transaction == null) {
-            add(commands, replicationId, offset);
+            add(commands, command.name().equals("exec"), replicationId, offset);
+            return;
+        }
+        transactionBytes += command.encodedLength() + COMMAND_OVERHEAD_BYTES;
+        long limit = Runtime.getRuntime().maxMemory() / TRANSACTION_HEAP_DIVISOR;
+        if (transactionBytes > limit) {
+            transaction = null;
+            throw new NewCopyException(
+                    stream,
+                    source + " has sent a transaction or script of more than " + (limit >> 20)
+                            + " MB, which is an eighth of this program's heap (see HUCK_JVM)");
         }
     }
 
-    private void add(List<DatabaseCommand> commands, String replicationId, long offset) throws IOException {
+    private void add(List<DatabaseCommand> commands, boolean isTransaction, String replicationId, long offset)
+            throws IOException {
         position = new RedisReplicationPosition(replicationId, offset, database, sourceMillis);
-        batches.add(commands, position);
+        batches.add(commands, isTransaction, position);
     }
 }

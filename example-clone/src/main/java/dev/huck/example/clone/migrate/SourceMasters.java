@@ -56,9 +56,19 @@ record SourceMasters(List<SourceRedis> servers, @Nullable RedisClusterView view)
     }
 
     @Override
-    public List<String> otherDatabases() {
+    public List<String> identities() {
+        return servers.stream().map(SourceRedis::runId).toList();
+    }
+
+    @Override
+    public List<ServerEndpoint> endpoints() {
+        return servers.stream().map(SourceRedis::server).toList();
+    }
+
+    @Override
+    public List<String> databases() {
         return servers.stream()
-                .flatMap(server -> server.otherDatabases().stream())
+                .flatMap(server -> server.databases().stream())
                 .distinct()
                 .toList();
     }

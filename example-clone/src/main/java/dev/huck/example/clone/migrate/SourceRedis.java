@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An ordinary client connection to the Redis server that is being followed, to inspect and configure that server. */
 final class SourceRedis implements MigrationSource.SourceStream {
+    /** The field of {@code INFO server} that identifies a process. */
+    static final String RUN_ID = "run_id";
+
     private final ServerEndpoint server;
     private @Nullable RespConnection connection;
 
@@ -30,6 +33,23 @@ final class SourceRedis implements MigrationSource.SourceStream {
             return position.replicationId().equals(fields.getOrDefault("master_replid", position.replicationId()))
                     || (position.replicationId().equals(fields.get("master_replid2"))
                             && position.offset() < Long.parseLong(fields.getOrDefault("second_repl_offset", "-1")));
+        }
+
+        /** A master forgets its replication ID after an hour without replicas, but keeps its offset. */
+        @Override
+        public MigrationSource.History historyOf(RedisReplicationPosition position) {
+            if (!fields.containsKey("master_replid")) {
+                return MigrationSource.History.UNKNOWN;
+            } else if (position.offset() > offset()) {
+                return MigrationSource.History.DIVERGED;
+            } else if (sharesHistoryWith(position)) {
+                return MigrationSource.History.SHARED;
+            }
+            boolean hasNeverBeenPromoted =
+                    fields.getOrDefault("master_replid2", "0").matches("0+");
+            return isPrimary() && hasNeverBeenPromoted
+                    ? MigrationSource.History.UNKNOWN
+                    : MigrationSource.History.DIVERGED;
         }
 
         /** Returns the number of connected replicas, of which a running {@code follow} is one. */
@@ -65,14 +85,28 @@ final class SourceRedis implements MigrationSource.SourceStream {
         return new ReplicationInfo(info("replication"));
     }
 
+    @Override
+    public long backlogBytes() {
+        return Long.parseLong(info("replication").getOrDefault("repl_backlog_histlen", "0"));
+    }
+
+    /** Returns the id that the server has until it restarts. */
+    String runId() {
+        return info("server").getOrDefault(RUN_ID, "");
+    }
+
     private Map<String, String> info(String section) {
         return fields(call("INFO", section));
     }
 
     /** Parses a reply to {@code INFO}. */
     static Map<String, String> fields(Result info) {
+        return fields(info.asString());
+    }
+
+    static Map<String, String> fields(String info) {
         Map<String, String> fields = new HashMap<>();
-        for (String line : info.asString().lines().toList()) {
+        for (String line : info.lines().toList()) {
             int colon = line.indexOf(':');
             if (colon > 0) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1));
@@ -81,14 +115,14 @@ final class SourceRedis implements MigrationSource.SourceStream {
         return fields;
     }
 
-    /** Returns the databases other than 0 that have keys, such as {@code db1}. */
-    List<String> otherDatabases() {
-        return otherDatabases(call("INFO", "keyspace"));
+    /** Returns the databases that have keys, such as {@code db1}. */
+    List<String> databases() {
+        return databases(call("INFO", "keyspace"));
     }
 
-    static List<String> otherDatabases(Result keyspace) {
+    static List<String> databases(Result keyspace) {
         return fields(keyspace).keySet().stream()
-                .filter(name -> name.matches("db[1-9]\\d*"))
+                .filter(name -> name.matches("db\\d+"))
                 .sorted()
                 .toList();
     }

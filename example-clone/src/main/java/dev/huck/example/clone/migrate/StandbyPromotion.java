@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.StandbyCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,8 +24,11 @@ final class StandbyPromotion {
                             + " of them, or stop follow and run promote again");
         }
         MigrationSwitchover.end(groups, statuses);
+        if (statuses.stream().anyMatch(status -> status.newCopy().isHidden())) {
+            printer.print("discarded the new copy, which was not complete");
+        }
         statuses.stream()
-                .map(RedisImportStatus::failure)
+                .map(RedisImportStatus::failureOfVisibleCopy)
                 .filter(failure -> !failure.isEmpty())
                 .forEach(failure -> printer.warn("a transaction may be incomplete: " + failure));
         printer.print("promoted: the cluster accepts writes. "
@@ -36,14 +40,27 @@ final class StandbyPromotion {
                 + groups.get(0).addresses());
     }
 
+    private static void requireNoneReplaced(List<RedisImportStatus> statuses) {
+        if (statuses.stream()
+                .anyMatch(status -> status.isImporting() && !status.newCopy().isHidden())) {
+            throw new MigrationException(
+                    "follow --replace has replaced the data of some shards only. Let it complete the copy, or accept the"
+                            + " mixture with the command IMPORT END");
+        }
+    }
+
     /** Returns the source's time up to which all groups have all writes; 0 if unknown. */
     private static long completeUpTo(List<RedisImportStatus> statuses) {
         long upTo = Long.MAX_VALUE;
         for (RedisImportStatus status : statuses) {
             MigrationPosition position = status.position();
-            if (status.isImporting() && position == null) {
+            if (status.isImporting() && position == null && !status.newCopy().isHidden()) {
                 throw new MigrationException(
-                        "the first copy is not complete, so the cluster lacks keys of any age. To accept that, send it IMPORT END");
+                        "the cluster has no whole copy, so it lacks keys of any age. Let follow complete the new copy, or"
+                                + " accept the loss with the command IMPORT END");
+            } else if (status.newCopy() == StandbyCopy.State.REPLACING) {
+                requireNoneReplaced(statuses);
+                upTo = position == null ? 0 : upTo;
             }
             for (RedisReplicationPosition each :
                     position == null ? List.<RedisReplicationPosition>of() : position.sources()) {

@@ -79,7 +79,7 @@ class CommandSplitterTest {
 
     @Test
     void groupThatIsAheadSkipsTheCommandsThatItHasApplied() throws Exception {
-        MigrationBatchQueue queue = new MigrationBatchQueue("layout", 2);
+        MigrationBatchQueue queue = new MigrationBatchQueue(new StreamRouting("layout", 2, false), 0);
         queue.resumeFrom(Objects.requireNonNull(MigrationPosition.of("layout:x 10 0,y 20 0")));
         queue.add(1, List.of(command(0, "incr a")), new RedisReplicationPosition("y", 20, 0));
         assertEquals(List.of(), queue.take(1));

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
-import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.raft.api.Command;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,13 +12,15 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RedisReplicationReaderTest {
-    private final MigrationBatchQueue batches = new MigrationBatchQueue("", 1);
+    private final MigrationBatchQueue batches = new MigrationBatchQueue(StreamRouting.FILES, 0);
     private final RedisReplicationReader replica = new RedisReplicationReader(
             new SourceRedis(new ServerEndpoint("127.0.0.1", 1, null, null, null)),
+            0,
+            "run",
+            0,
             null,
-            ExistingDataPolicy.REFUSE,
             true,
-            (commands, after) -> batches.add(0, commands, after),
+            (commands, isTransaction, after) -> batches.add(0, commands, after),
             new MigrationProgressPrinter(System.out));
 
     private List<CommandBatch> take() throws InterruptedException {
@@ -43,5 +45,24 @@ class RedisReplicationReaderTest {
             commands.add(command.name() + " " + command.string(0));
         }
         assertEquals(List.of("select 0", "set a", "select 5", "incr b"), commands);
+    }
+
+    @Test
+    void transactionThatCouldFillTheProgramsHeapAsksForANewCopy() throws Exception {
+        Command set = Command.of("SET", "a", new byte[1 << 20]);
+        replica.command(Command.of("MULTI"), "id", 1);
+        NewCopyException refusal = assertThrows(NewCopyException.class, () -> {
+            for (long sent = 0; sent < Runtime.getRuntime().maxMemory() / 4; sent += set.encodedLength()) {
+                replica.command(set, "id", 2 + sent);
+            }
+        });
+        assertEquals(0, refusal.stream);
+        assertEquals(List.of(), take());
+    }
+
+    @Test
+    void dumpIsAcceptedOnlyFromTheServerThatWasChecked() {
+        replica.onFullResync("run");
+        assertEquals(-1, assertThrows(NewCopyException.class, () -> replica.onFullResync("another run")).stream);
     }
 }

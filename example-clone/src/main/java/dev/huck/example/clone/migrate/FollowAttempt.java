@@ -1,0 +1,263 @@
+package dev.huck.example.clone.migrate;
+
+import static dev.huck.example.clone.migrate.MigrationProgressPrinter.count;
+
+import dev.huck.example.clone.command.dump.RedisImportCommands;
+import dev.huck.example.clone.command.dump.StandbyCopy;
+import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
+import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** Copies the source's dumps and streams into the cluster, until the import ends or a stream can't be continued. */
+final class FollowAttempt {
+    private static final long POLL_INTERVAL_MILLIS = 500;
+
+    /** The commands that a master replicates only during an atomic slot migration. */
+    private static final Set<String> SLOT_COMMANDS = Set.of("cluster", "trimslots");
+
+    private final MigrationSource source;
+    private final List<MigrationTargetClient> groups;
+    private final StreamRouting routing;
+    private final Supplier<CommandTable> commands;
+    private final MigrationProgressPrinter printer;
+    private final int number;
+    private final ClusterImport run;
+    private final List<RedisReplicationReader> readers = new ArrayList<>();
+    private final AtomicBoolean hasWarnedOfSplit = new AtomicBoolean();
+
+    private List<String> identities = List.of();
+    private boolean hasRedis8;
+    private boolean hadWholeCopy;
+    private volatile boolean hasAllDumps;
+    private volatile long allDumpsAt;
+
+    /** @param number the number of earlier attempts, so that each one asks another node first */
+    FollowAttempt(
+            MigrationSource source,
+            List<MigrationTargetClient> groups,
+            StreamRouting routing,
+            Supplier<CommandTable> commands,
+            MigrationProgressPrinter printer,
+            int number) {
+        this.source = source;
+        this.groups = groups;
+        this.routing = routing;
+        this.commands = commands;
+        this.printer = printer;
+        this.number = number;
+        run = new ClusterImport(groups, routing);
+    }
+
+    /** Copies everything. The cluster stays as it is until the source sends data. */
+    void beginWithFirstCommand(List<RedisImportStatus> statuses, SourceRecord record, boolean replaces) {
+        inspect(statuses, record);
+        hadWholeCopy = false;
+        boolean keepsData = replaces && statuses.stream().anyMatch(RedisImportStatus::hasData);
+        run.beginWith((group, session) -> {
+            if (hasRedis8) {
+                session.beginCopy(statuses.get(group), record, keepsData);
+            } else {
+                session.begin(replaces ? ExistingDataPolicy.REPLACE : ExistingDataPolicy.REFUSE);
+            }
+        });
+    }
+
+    /** Takes over from the earlier run. The groups of the dumped streams begin a new copy, and the others resume. */
+    void takeOver(List<RedisImportStatus> statuses, SourceRecord record, Set<Integer> dumped)
+            throws InterruptedException {
+        inspect(statuses, record);
+        run.beginWith((group, session) -> {
+            RedisImportStatus status = statuses.get(group);
+            MigrationPosition old = status.position();
+            if (!dumped.contains(routing.firstStreamOf(group))) {
+                run.resume(group, session.resume(status));
+                if (hasRedis8 && (status.newCopy().isHidden() || !record.equals(status.source()))) {
+                    record(group, RedisImportCommands.RECORD_SOURCE, record.toString());
+                }
+                return;
+            }
+            session.beginCopy(status, record, false);
+            if (old != null && status.newCopy() != StandbyCopy.State.REPLACING) {
+                run.keepPositionsInOtherStreams(group, old);
+            }
+        });
+        run.begin();
+        hasAllDumps = dumped.isEmpty();
+        allDumpsAt = System.nanoTime();
+    }
+
+    private void inspect(List<RedisImportStatus> statuses, SourceRecord record) {
+        identities = record.identities();
+        hasRedis8 = statuses.stream().allMatch(RedisImportStatus::canLoadNewCopy);
+        hadWholeCopy = statuses.stream().allMatch(status -> status.position() != null);
+    }
+
+    private void record(int group, String what, String text) throws InterruptedException {
+        try {
+            run.add(0, Map.of(group, List.of(new DatabaseCommand(0, Command.of(what, text)))), null);
+        } catch (InterruptedIOException e) {
+            throw new InterruptedException();
+        }
+    }
+
+    /** Returns when another client has ended the import. */
+    void run() throws InterruptedException {
+        String switchOption =
+                source.fence().problem().isEmpty() ? "--switch" : "--finish after you have stopped all writes";
+        List<ClusterImport.Task> tasks = new ArrayList<>();
+        for (int stream = 0; stream < routing.streams(); stream++) {
+            readers.add(reader(stream));
+            tasks.add(readers.get(stream)::read);
+        }
+        tasks.add(() -> watch(switchOption));
+        run.copy(tasks, this::acknowledge, this::reportCopying);
+    }
+
+    /** Ends all threads, after which another attempt may use the same clients. */
+    void stop() throws InterruptedException {
+        run.stop(() -> readers.forEach(RedisReplicationReader::close));
+    }
+
+    boolean mayHaveBegun() {
+        return run.mayHaveBegun();
+    }
+
+    /** Whether the cluster had a whole copy of this source when the attempt began. */
+    boolean hadWholeCopy() {
+        return hadWholeCopy;
+    }
+
+    boolean hasDump(int stream) {
+        return run.applied(stream) != null;
+    }
+
+    boolean hasAllDumps() {
+        return hasAllDumps;
+    }
+
+    Duration timeWithAllDumps() {
+        return hasAllDumps ? Duration.ofNanos(System.nanoTime() - allDumpsAt) : Duration.ZERO;
+    }
+
+    /** Creates a reader that starts at the position of the group that is furthest behind. */
+    private RedisReplicationReader reader(int stream) {
+        MigrationSource.SourceStream server = source.streams().get(stream);
+        CommandSplitter splitter = source.splitter(
+                stream,
+                commands,
+                groups.size() - 1,
+                ". The copy can't go on: once the source no longer gets such commands, run follow with --replace");
+        RedisReplicationReader.CommandOutput output = (received, isTransaction, after) -> {
+            List<DatabaseCommand> kept = new ArrayList<>();
+            for (DatabaseCommand each : received) {
+                if (SLOT_COMMANDS.contains(each.command().name())) {
+                    throw SourceMasters.movesSlots(
+                            server + " has sent '" + each.command().name() + "'");
+                } else if (stream == 0
+                        || !each.command().name().equals("function")) { // All masters have the same functions.
+                    kept.add(each);
+                }
+            }
+            Map<Integer, List<DatabaseCommand>> parts = splitter.split(kept);
+            if (isTransaction && routing.streams() == 1 && !hasWarnedOfSplit.get()) {
+                splitter.keysInTwoSlots(kept).ifPresent(keys -> warnOfSplit(keys, parts));
+            }
+            run.add(stream, parts, after);
+        };
+        String identity = identities.get(Math.min(stream, identities.size() - 1));
+        return new RedisReplicationReader(
+                server, stream, identity, number, run.applied(stream), hasRedis8, output, printer);
+    }
+
+    private void warnOfSplit(String keys, Map<Integer, List<DatabaseCommand>> parts) {
+        hasWarnedOfSplit.set(true);
+        String warning = "a transaction or script of the source has written keys in several slots, such as " + keys
+                + ". The copy has its writes, but after the switch the cluster refuses it with CROSSSLOT: give its keys one hash tag";
+        printer.warn(warning);
+        if (hasRedis8) {
+            parts.computeIfAbsent(0, none -> new ArrayList<>())
+                    .add(new DatabaseCommand(0, Command.of(RedisImportCommands.RECORD_WARNING, warning)));
+        }
+    }
+
+    private synchronized void acknowledge() {
+        boolean hasAll = true;
+        for (int stream = 0; stream < readers.size(); stream++) {
+            RedisReplicationPosition reached = run.applied(stream);
+            hasAll &= reached != null;
+            if (reached != null) {
+                readers.get(stream).applied(reached.offset());
+            }
+        }
+        if (hasAll && !hasAllDumps) {
+            allDumpsAt = System.nanoTime();
+            hasAllDumps = true;
+            printer.print("copied " + count(keys(), "key"));
+        }
+    }
+
+    private void reportCopying() {
+        if (!hasAllDumps && run.mayHaveBegun()) {
+            printer.progress("copying: " + count(keys(), "key"));
+        }
+    }
+
+    private long keys() {
+        return readers.stream().mapToLong(RedisReplicationReader::keys).sum();
+    }
+
+    /**
+     * Watches the source's slots, and reports the replication lag. The cluster is up to date when it has reached the source's
+     * offsets from the previous poll.
+     */
+    private void watch(String switchOption) throws InterruptedException {
+        boolean wasUpToDate = false;
+        while (true) {
+            source.watch();
+            long[] goals = new long[readers.size()];
+            for (int master = 0; master < goals.length; master++) {
+                goals[master] = offsetOf(source.streams().get(master));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+            boolean isKnown = hasAllDumps;
+            long behind = 0;
+            for (int master = 0; master < goals.length; master++) {
+                RedisReplicationPosition reached = run.applied(master);
+                isKnown &= goals[master] >= 0;
+                behind += reached == null ? 0 : Math.max(0, goals[master] - reached.offset());
+            }
+            boolean isUpToDate = isKnown && behind == 0;
+            if (isUpToDate && !wasUpToDate) {
+                printer.print("up to date. To switch over, leave this running, and run the same command with "
+                        + switchOption + " (and without --replace)");
+            } else if (behind > 0 && wasUpToDate) {
+                printer.print("behind by " + count(behind, "byte"));
+            } else if (behind > 0) {
+                printer.progress("behind by " + count(behind, "byte"));
+            }
+            wasUpToDate = isUpToDate;
+        }
+    }
+
+    /**
+     * Returns the replication offset of a server, or -1 if the server does not answer. The {@link RedisReplicationReader} reports
+     * that failure.
+     */
+    private static long offsetOf(MigrationSource.SourceStream server) throws InterruptedException {
+        try {
+            return server.end().offset();
+        } catch (MigrationException e) {
+            return -1;
+        }
+    }
+}

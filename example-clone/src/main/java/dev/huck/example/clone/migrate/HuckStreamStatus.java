@@ -1,0 +1,59 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.raft.api.Result;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A group's reply to {@code REPLICATION STATUS}. */
+record HuckStreamStatus(String id, long offset, Map<String, Long> endsOfEarlierIds, String movedTo, boolean isStandby)
+        implements MigrationSource.StreamEnd {
+    static HuckStreamStatus of(MigrationTargetClient group) throws InterruptedException {
+        List<Result> map = ((Result.Array) group.retry(() -> group.call("REPLICATION", "STATUS"))).elements();
+        Map<String, Long> earlier = new HashMap<>();
+        for (Result each : ((Result.Array) map.get(5)).elements()) {
+            List<Result> pair = ((Result.Array) each).elements();
+            earlier.put(pair.get(0).asString(), pair.get(1).asLong());
+        }
+        return new HuckStreamStatus(
+                map.get(1).asString(),
+                map.get(3).asLong(),
+                earlier,
+                map.get(7).asString(),
+                map.get(9).asLong() != 0);
+    }
+
+    /** Returns the current and the earlier replication IDs. */
+    Set<String> ids() {
+        Set<String> ids = new HashSet<>(endsOfEarlierIds.keySet());
+        ids.add(id);
+        ids.remove("");
+        return ids;
+    }
+
+    @Override
+    public boolean sharesHistoryWith(RedisReplicationPosition position) {
+        return position.replicationId().equals(id)
+                || position.offset() <= endsOfEarlierIds.getOrDefault(position.replicationId(), -1L);
+    }
+
+    /** An ID that is missing although an older one is known belongs to a term of which the source has lost all writes. */
+    @Override
+    public MigrationSource.History historyOf(RedisReplicationPosition position) {
+        String followed = position.replicationId();
+        Long end = followed.equals(id) ? Long.valueOf(offset) : endsOfEarlierIds.get(followed);
+        if (end != null) {
+            return position.offset() <= end ? MigrationSource.History.SHARED : MigrationSource.History.DIVERGED;
+        }
+        return ids().stream().anyMatch(known -> timeOf(known).compareTo(timeOf(followed)) < 0)
+                ? MigrationSource.History.DIVERGED
+                : MigrationSource.History.UNKNOWN;
+    }
+
+    /** Returns the 16 hexadecimal digits of an ID that have the replicated time of its beginning. */
+    private static String timeOf(String id) {
+        return id.length() < 32 ? "" : id.substring(16, 32);
+    }
+}
