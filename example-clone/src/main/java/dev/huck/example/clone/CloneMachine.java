@@ -136,7 +136,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
         imports = new RedisImportCommands(database, readyKeys, scripts, readOnly, stream);
         readOnly.setImportCheck(imports::isActive);
         replication = new ReplicationCommands(database, stream, imports, readOnly);
-        exports = new RdbSyncCommand(database, scripts, stream);
+        exports = new RdbSyncCommand(database, scripts, stream, imports.copy());
         redelivery = new PopRedelivery(database);
         streamTimers = new StreamTimers(database, readyKeys);
         memory = new GrantedMemory(database, eviction, heap);

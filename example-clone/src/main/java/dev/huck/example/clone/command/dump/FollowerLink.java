@@ -91,6 +91,7 @@ final class FollowerLink implements RdbSyncCommand.Sender {
     private static RdbSyncCommand awaitStream(Node replica, RdbDownloadStream download) throws IOException {
         for (long since = System.nanoTime(); System.nanoTime() - since < STALL_NANOS; ) {
             RdbSyncCommand state = StateAccess.call(replica, same -> same);
+            state.copy().requireFollowable();
             StateAccess.propose(replica, ReplicationCommands.PING);
             if (state.stream().backlog() != null) {
                 return state;

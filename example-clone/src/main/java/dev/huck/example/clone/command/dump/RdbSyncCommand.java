@@ -28,9 +28,11 @@ public final class RdbSyncCommand {
     private final Database database;
     private final ScriptCommands scripts;
     private final ReplicationStream stream;
+    private final StandbyCopy copy;
     private final ConnectedFollowers followers = new ConnectedFollowers();
 
-    public RdbSyncCommand(Database database, ScriptCommands scripts, ReplicationStream stream) {
+    public RdbSyncCommand(Database database, ScriptCommands scripts, ReplicationStream stream, StandbyCopy copy) {
+        this.copy = copy;
         this.stream = stream;
         this.database = database;
         this.scripts = scripts;
@@ -98,6 +100,10 @@ public final class RdbSyncCommand {
 
     ConnectedFollowers followers() {
         return followers;
+    }
+
+    StandbyCopy copy() {
+        return copy;
     }
 
     ReplicationStream stream() {

@@ -163,10 +163,9 @@ public final class ReplicationCommands {
     }
 
     private void status(ReadContext context, Command command, Reply reply) {
-        ReplicationBacklog backlog = stream.backlog();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", stream.id());
-        fields.put("offset", backlog == null ? 0 : backlog.end());
+        fields.put("offset", stream.offset());
         fields.put(
                 "earlier-ids",
                 stream.earlierIds().stream()
@@ -181,7 +180,9 @@ public final class ReplicationCommands {
 
     /** A restored cluster has another history than its followers. */
     public Optional<Command> afterBackup() {
-        return stream.backlog() == null ? Optional.empty() : Optional.of(Command.of(STOP));
+        return stream.backlog() == null && stream.earlierIds().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Command.of(STOP));
     }
 
     /** Returns the fields for {@code INFO}. */

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
@@ -32,6 +33,9 @@ public final class ReplicationStream {
 
     /** The backlogs of a node may take its heap divided by this number. */
     private static final int HEAP_DIVISOR = 8;
+
+    /** In a snapshot, takes the place of the ID of a stream that has ended, whose earlier IDs follow. */
+    private static final String ENDED = "ended";
 
     /** A replication ID, and the offset at which the next one began. */
     record EarlierId(String id, long end) {}
@@ -71,7 +75,7 @@ public final class ReplicationStream {
     /** Runs a tick, and ends a stream that nobody follows. */
     public void tick(WriteContext context, Change tick) throws IOException {
         if (context.nanos() >= nextTick()) {
-            stop();
+            end(context);
         }
         if (backlog == null) {
             tick.apply();
@@ -125,14 +129,18 @@ public final class ReplicationStream {
 
     private void renewIdInNewTerm(WriteContext context, ReplicationBacklog current) {
         if (id.isEmpty() || context.term() != term) {
-            List<EarlierId> kept = new ArrayList<>(earlierIds);
-            if (!id.isEmpty()) {
-                kept.add(new EarlierId(id, current.end()));
-            }
-            earlierIds = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_EARLIER_IDS), kept.size()));
+            retireId(current);
             term = context.term();
             id = String.format(Locale.ROOT, "%016x%016x%08x", context.random().nextLong(), context.nanos(), (int) term);
         }
+    }
+
+    private void retireId(ReplicationBacklog current) {
+        List<EarlierId> kept = new ArrayList<>(earlierIds);
+        if (!id.isEmpty()) {
+            kept.add(new EarlierId(id, current.end()));
+        }
+        earlierIds = List.copyOf(kept.subList(Math.max(0, kept.size() - MAX_EARLIER_IDS), kept.size()));
     }
 
     /**
@@ -142,7 +150,7 @@ public final class ReplicationStream {
      */
     void ping(WriteContext context, long sourceMillis) {
         if (backlog == null) {
-            backlog = new ReplicationBacklog(0);
+            backlog = new ReplicationBacklog(offset());
         } else if (context.nanos() - lastPingNanos < MIN_PING_INTERVAL_NANOS) {
             return;
         }
@@ -163,6 +171,28 @@ public final class ReplicationStream {
         publish(context);
     }
 
+    /** Ends the stream. Its IDs stay known, so that a standby can tell whether this cluster has lost writes that it has. */
+    void end(WriteContext context) {
+        ReplicationBacklog current = backlog;
+        if (CommandVersionGate.isBeforeRedis8(context)) {
+            stop();
+        } else if (current != null) {
+            retireId(current);
+            backlog = null;
+            id = "";
+        }
+    }
+
+    /** Returns the stream's length. The writes after its {@link #end} count as one byte, which no follower gets. */
+    long offset() {
+        ReplicationBacklog current = backlog;
+        if (current != null) {
+            return current.end();
+        }
+        return earlierIds.isEmpty() ? 0 : earlierIds.get(earlierIds.size() - 1).end() + 1;
+    }
+
+    /** Ends the stream, and forgets its IDs. */
     void stop() {
         backlog = null;
         id = "";
@@ -207,7 +237,7 @@ public final class ReplicationStream {
 
     /** Whether a snapshot needs no {@link #capture}. */
     boolean isDefault() {
-        return backlog == null && backlogBytes == DEFAULT_BACKLOG_BYTES;
+        return backlog == null && earlierIds.isEmpty() && backlogBytes == DEFAULT_BACKLOG_BYTES;
     }
 
     Snapshot capture() {
@@ -219,8 +249,8 @@ public final class ReplicationStream {
         ReplicationBacklog.Captured bytes = backlog == null ? null : backlog.capture();
         return out -> {
             out.writeLong(size);
-            out.writeUTF(capturedId);
-            if (bytes != null) {
+            out.writeUTF(bytes == null && !ids.isEmpty() ? ENDED : capturedId);
+            if (bytes != null || !ids.isEmpty()) {
                 out.writeLong(capturedTerm);
                 out.writeLong(lastPing);
                 out.writeInt(ids.size());
@@ -228,6 +258,8 @@ public final class ReplicationStream {
                     out.writeUTF(each.id());
                     out.writeLong(each.end());
                 }
+            }
+            if (bytes != null) {
                 bytes.write(out);
             }
         };
@@ -235,8 +267,8 @@ public final class ReplicationStream {
 
     void restore(DataInput in) throws IOException {
         backlogBytes = in.readLong();
-        id = in.readUTF();
-        if (!id.isEmpty()) {
+        String stored = in.readUTF();
+        if (!stored.isEmpty()) {
             term = in.readLong();
             lastPingNanos = in.readLong();
             List<EarlierId> ids = new ArrayList<>();
@@ -244,6 +276,9 @@ public final class ReplicationStream {
                 ids.add(new EarlierId(in.readUTF(), in.readLong()));
             }
             earlierIds = List.copyOf(ids);
+        }
+        if (!stored.isEmpty() && !stored.equals(ENDED)) {
+            id = stored;
             backlog = ReplicationBacklog.read(in);
         }
     }

@@ -142,8 +142,7 @@ public final class StandbyCopy {
 
     private void admit(ReadContext context, Command command) {
         if (command.name().equals(ReplicationCommands.PING)) {
-            // Without a stream, no follower gets the steps of an incomplete copy, or continues across the swap.
-            throw new CommandException("LOADING this standby can be followed once its new copy is complete");
+            requireFollowable();
         } else if (!(context instanceof ReadOnlyMode.ImportContext)) {
             CommandSpec spec = commands.spec(command);
             if (spec == null || !spec.flags().contains("admin")) {
@@ -152,8 +151,15 @@ public final class StandbyCopy {
         }
     }
 
+    /** Without a stream, no follower gets the steps of an incomplete copy, or continues across the swap. Thread-safe. */
+    void requireFollowable() {
+        if (state != State.NONE) {
+            throw new CommandException("LOADING this standby can be followed once its new copy is complete");
+        }
+    }
+
     /** Throws {@code LOADING} if the visible data is incomplete. */
-    public void requireWhole() {
+    void requireWhole() {
         if (state == State.LOADING) {
             throw new CommandException("LOADING " + REASON);
         }
@@ -169,7 +175,7 @@ public final class StandbyCopy {
         keptFailure = state.isHidden() ? keptFailure : failure;
         database.createHidden();
         scripts.discardHiddenLibraries();
-        stream.stop();
+        stream.end(context);
         if (wanted == State.LOADING) {
             reveal(context);
         }

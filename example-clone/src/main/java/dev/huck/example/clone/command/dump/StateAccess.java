@@ -90,6 +90,7 @@ final class StateAccess {
         }
         applier.readHere(
                 (context, same, reply) -> {
+                    state.copy().requireWhole();
                     Consumer<RdbSyncCommand> call = PENDING.remove(same.string(0));
                     if (call != null) {
                         call.accept(state);
