@@ -89,7 +89,7 @@
 
     <!-- Libraries. -->
     <archunit.version>1.5.1</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <asm.version>9.11.1</asm.version>
     <awaitility.version>4.3.0</awaitility.version>
     <chronicle-core.version>2026.5</chronicle-core.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
@@ -97,20 +97,22 @@
     <gson.version>2.15.0</gson.version>
     <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
+    <jffi.version>1.3.15</jffi.version>
     <jmdns.version>3.6.5</jmdns.version>
     <jmh.version>1.37</jmh.version>
+    <jnr-ffi.version>2.2.19</jnr-ffi.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <luajava.version>4.0.2</luajava.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <pcollections.version>4.0.2</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <redisson.version>4.8.0</redisson.version>
@@ -258,6 +260,24 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <!-- Newer than the versions that lmdbjava asks for. jffi 1.4.7, which jnr-ffi 2.3.7 needs, lacks the module name
+           org.jnrproject.jffi, which log-lmdb requires and users name in their JVM flags. -->
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-ffi</artifactId>
+        <version>${jnr-ffi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jffi</artifactId>
+        <version>${jffi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
+        <artifactId>jffi</artifactId>
+        <version>${jffi.version}</version>
+        <classifier>native</classifier>
+      </dependency>
       <dependency>
         <groupId>party.iroiro.luajava</groupId>
         <artifactId>lua51</artifactId>
@@ -350,8 +370,10 @@
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
+        <artifactId>asm-bom</artifactId>
         <version>${asm.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
