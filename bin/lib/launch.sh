@@ -229,8 +229,8 @@ java_version() {
 # client; the arguments are the command line of that node. If anything fails here, nodes start without an archive.
 add_class_archive() {
   local release archive folder
-  if [[ ${flags[*]} == *Archive* || ${flags[*]} == *AOT* ]]; then
-    return 0 # The user has configured an archive.
+  if [[ "${flags[*]} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" =~ Archive|AOT|-Xshare ]]; then
+    return 0 # The user has configured class data sharing. Java 25 does not start with both -Xshare and an AOT cache.
   fi
   release=$(readlink -f "$(command -v "$java")" 2>/dev/null) || return 0
   release=${release%/bin/java}/release

@@ -432,6 +432,7 @@ class LauncherScriptTest {
         assertEquals(made, Files.getLastModifiedTime(Path.of(archive)));
         String other = archive(jdk("25.0.3"));
         assertTrue(other.endsWith(".jsa") && !other.equals(archive), "another Java can't use it: " + other);
+        assertEquals("", archive(jdk("25.0.3"), "-Xshare:off"), "Java 25 would refuse to start");
     }
 
     @Test
@@ -440,11 +441,16 @@ class LauncherScriptTest {
     }
 
     private String archive(Path home) throws Exception {
+        return archive(home, "");
+    }
+
+    private String archive(Path home, String userFlags) throws Exception {
         ScriptResult run = run(
                 folder,
                 List.of(
                         "env",
                         "JAVA_HOME=" + home,
+                        "HUCK_JVM=" + userFlags,
                         "HUCK_JOIN=127.0.0.1:1", // This variable must not reach the JVM that creates the archive.
                         "NOTIFY_SOCKET=@none",
                         root.resolve("bin/clone").toString()));
