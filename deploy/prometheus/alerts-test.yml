@@ -134,6 +134,20 @@ tests:
           - labels: '{instance="a"}'
             value: 1
 
+  - name: a standby without a whole copy, beside one that has one
+    interval: 1m
+    input_series:
+      - series: huck_standby_loading{instance="a"}
+        values: 1x10
+      - series: huck_standby_loading{instance="b"}
+        values: 0x10
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HuckStandbyIsLoading", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+
   - name: a disk that fills up, beside one with room
     interval: 10m
     input_series:

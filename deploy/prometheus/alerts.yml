@@ -161,7 +161,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The standby {{ $labels.instance }} lacks the latest writes of its source"
-          description: "Check that bin/clone follow runs and reaches the source, before the source's backlog overflows."
+          description: "Check that bin/clone follow runs and reaches the source. Its output says whether it is taking a new copy, or needs you."
+
+      - alert: HuckStandbyIsLoading
+        expr: huck_standby_loading == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ $labels.instance }} has no whole copy, so it serves no reads and can't be promoted"
+          description: "Check that bin/clone follow runs. With a heap of five times the data, a standby keeps its old copy meanwhile."
 
       # Lower the threshold if your certificates are renewed less than 14 days before they expire.
       - alert: HuckCertificateExpiresSoon

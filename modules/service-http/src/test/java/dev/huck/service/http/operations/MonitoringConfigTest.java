@@ -46,6 +46,7 @@ class MonitoringConfigTest {
         assertTrue(used.size() > 3);
         used.removeAll(known);
         used.remove("huck_standby_lag_seconds"); // The clone adds it, which FollowedClusterIT checks.
+        used.remove("huck_standby_loading"); // The same, with StandbyCopyTest.
         assertEquals(Set.of(), used);
     }
 
