@@ -9,8 +9,8 @@ import java.util.Map;
 
 /**
  * Tracks the keys that have just received a list, a sorted set or stream entries, and wakes the commands that are
- * blocked on them. As in Redis, a woken command uses the key that became ready first, not the key that it names first.
- * All keys that a woken command can use became ready in the same log entry.
+ * blocked on them. As in Redis 7.0, a woken command of an earlier version uses the key that became ready first, not the
+ * key that it names first. All keys that a woken command can use became ready in the same log entry.
  */
 public final class ReadyKeys {
     /** Beyond this size of {@link #appeared}, only the keys on which a command is blocked are added. */
@@ -36,7 +36,8 @@ public final class ReadyKeys {
                 || kind == StoredValue.DataType.ZSET
                 || kind == StoredValue.DataType.STREAM) {
             resetForNewEntry(context);
-            if ((appearedBytes < MAX_BYTES || isAwaited(context, key))
+            if (CommandVersionGate.isBeforeRedis74(context)
+                    && (appearedBytes < MAX_BYTES || isAwaited(context, key))
                     && appeared.putIfAbsent(ByteBuffer.wrap(topic(StoredValue.DataType.STRING, key)), appeared.size())
                             == null) {
                 appearedBytes += KEY_OVERHEAD_BYTES + key.length;

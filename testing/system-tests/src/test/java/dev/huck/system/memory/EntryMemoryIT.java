@@ -37,7 +37,7 @@ class EntryMemoryIT {
             burstOfMessagesArrivesCompletely(cluster, client);
             subscriberThatMissesKeyEventsIsDisconnected(cluster, client);
             monitorThatMissesLinesIsDisconnected(cluster, client);
-            blockedClientGetsTheKeyThatWasReadyFirst(cluster, client);
+            blockedClientIsWokenAfterManyOtherSignals(cluster, client);
             longReplyIsReplaced(client);
             cluster.restart();
             assertFalse(
@@ -100,16 +100,16 @@ class EntryMemoryIT {
         }
     }
 
-    private static void blockedClientGetsTheKeyThatWasReadyFirst(LayoutCluster cluster, RespTestClient client)
+    private static void blockedClientIsWokenAfterManyOtherSignals(LayoutCluster cluster, RespTestClient client)
             throws Exception {
         try (RespTestClient blocked = cluster.connect()) {
-            blocked.send("BLPOP", "{a}second", "{a}first", 0);
+            blocked.send("BLPOP", "{a}jobs", 0);
             Await.until("the client is blocked", () -> cluster.info("clients", "blocked_clients") == 1);
             repeat(
                     client,
                     "redis.call('lpush', KEYS[1] .. i, 1) redis.call('lpop', KEYS[1] .. i)",
-                    "redis.call('lpush', '{a}first', 1) redis.call('lpush', '{a}second', 2)");
-            assertEquals(List.of("{a}first", "1"), blocked.receive());
+                    "redis.call('lpush', '{a}jobs', 1)");
+            assertEquals(List.of("{a}jobs", "1"), blocked.receive());
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ForwardedClient;
@@ -28,6 +29,7 @@ import dev.huck.raft.core.testing.ScriptedRaftDriver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 final class ForwardingServerTest {
@@ -38,8 +40,9 @@ final class ForwardingServerTest {
     private final ScriptedRaftDriver driver = new ScriptedRaftDriver();
     private final Raft raft = driver.leader(VotingStatus.VOTER, VotingStatus.LEARNER);
     private final List<ForwardingMessage> sent = new ArrayList<>();
+    private Executor eventLoop = Runnable::run;
     private final ForwardingServer server = new ForwardingServer(
-            shell.environment, raft, this::connect, sent::add, new BatchExecutor(shell.manualThread, Runnable::run));
+            shell.environment, raft, this::connect, sent::add, new BatchExecutor(shell.manualThread, this::post));
     private final long link;
     private ForwardedConnection connection;
     private boolean isClientClosed;
@@ -82,6 +85,10 @@ final class ForwardingServerTest {
         };
     }
 
+    private void post(Runnable task) {
+        eventLoop.execute(task);
+    }
+
     private void run() {
         shell.files.run();
         shell.manualThread.run();
@@ -103,6 +110,18 @@ final class ForwardingServerTest {
     private void reply() {
         connection.replies().integer(1);
         connection.flush();
+    }
+
+    @Test
+    void longReplyCountsAgainstTheNodesBudgetUntilTheEventLoopHasIt() {
+        SharedBudget budget = new SharedBudget(1 << 20);
+        connection.limitReplies(budget);
+        eventLoop = shell.manualThread::execute;
+        connection.replies().bulk(new byte[600_000]);
+        connection.flush();
+        assertTrue(budget.held() > 500_000);
+        assertEquals(1, sentAnswers());
+        assertEquals(0, budget.held());
     }
 
     @Test

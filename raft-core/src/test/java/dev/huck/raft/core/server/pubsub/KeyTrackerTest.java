@@ -13,6 +13,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -20,10 +21,11 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the invalidations of a follower that skips log entries because it installs a snapshot. */
+/** Tests the invalidations that no change of a key causes: after a snapshot was installed, and when memory is short. */
 class KeyTrackerTest {
     /** A counter that every key names. */
     private static final class ReportingCounterMachine implements Machine {
@@ -94,5 +96,18 @@ class KeyTrackerTest {
         assertEquals(":1", client.read(Consistency.LOW, "get a").received());
         follower.machines.apply(List.of(leader.commit("inc a")), Collections.singletonList(null));
         assertEquals("+a", client.received());
+    }
+
+    @Test
+    void shardTracksKeysOnlyWithinItsShareOfTheNodesMemory() throws IOException {
+        CommandProcessingFixture shard = new CommandProcessingFixture(new MemoryDisk(), ReportingCounterMachine::new);
+        shard.context.counters().shareWith(new ClientCounters(0, Map::of), limit -> limit / 10_000, () -> {});
+        TestClient client = shard.connect();
+        client.session.track(new TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
+        assertEquals("+OK :0", client.read(Consistency.LOW, "get a").received());
+        String replies =
+                client.read(Consistency.LOW, "get " + "k".repeat(20_000)).received();
+        shard.manualThread.run();
+        assertEquals(":0 +invalid +invalid", (replies + " " + client.received()).trim());
     }
 }
