@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.rdb.DumpPayload;
+import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ReferenceRedisServer;
@@ -17,6 +19,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +29,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Pattern;
@@ -36,7 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs random commands against three nodes that a real Redis and a standby follow, while leaders are killed. */
+/** Runs random commands against three nodes that a real Redis and a standby follow, while leaders are killed, and against a node
+ * that Redis 7.0 or Valkey follows. */
 @Tag("ci")
 class FollowedClusterIT {
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
@@ -59,11 +65,18 @@ class FollowedClusterIT {
             function read.string(key) return redis.call('GET', key) end
             function read.list(key) return redis.call('LRANGE', key, 0, -1) end
             function read.set(key) return sorted(redis.call('SMEMBERS', key)) end
-            function read.zset(key) return redis.call('ZRANGE', key, 0, -1, 'WITHSCORES') end
+            function read.zset(key)
+              local all = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
+              -- Servers print scores with different digits, and only some keep the sign of zero.
+              for i = 2, #all, 2 do all[i] = tonumber(all[i]) == 0 and 0 or string.format('%.17g', all[i]) end
+              return all
+            end
             function read.hash(key)
               local fields = sorted(redis.call('HKEYS', key))
               for i, name in ipairs(fields) do
-                fields[i] = {name, redis.call('HGET', key, name), redis.call('HPEXPIRETIME', key, 'FIELDS', 1, name)}
+                -- Redis 7.0 has no such command.
+                local deadline = redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, name)[1] or -1
+                fields[i] = {name, redis.call('HGET', key, name), deadline}
               end
               return fields
             end
@@ -102,13 +115,53 @@ class FollowedClusterIT {
             "BZPOPMAX served 20", "ZADD served 1 a 2 b",
             "BZMPOP 20 2 none served MAX COUNT 2", "ZADD served 1 a 2 b 3 c");
 
+    /** Writes whose result could differ between servers, on the data of {@link #FILL}. Each has its own destination. */
+    private static final List<String> AMBIGUOUS = List.of(
+            "ZUNIONSTORE @ 4 scores1 scores2 scores3 members WEIGHTS 0.1 0.7 3 1e-3",
+            "ZINTERSTORE @ 3 scores3 scores1 scores2",
+            "ZINTERSTORE @ 2 scores1 scores2 WEIGHTS 0x3 inf",
+            "ZRANGESTORE @ scores1 [m2 [m7 BYLEX",
+            "ZRANGESTORE @ scores1 + - BYLEX REV LIMIT 5 50",
+            "ZREMRANGEBYLEX scores3 [m3 (m5",
+            "ZADD @ 0x1p-3 a",
+            "SORT members BY weight:* STORE @",
+            "SORT members BY weight:* ALPHA DESC LIMIT 3 100 STORE @",
+            "SORT members BY nosort DESC GET weight:* GET # STORE @",
+            "SORT members BY nosort BY weight:* STORE @",
+            "GEOSEARCHSTORE @ places FROMLONLAT 13 38 BYRADIUS 300 km STOREDIST",
+            "GEOSEARCHSTORE @ places FROMLONLAT 13 38 BYBOX 300 200 km",
+            "GEOSEARCHSTORE @ places FROMMEMBER m1 BYRADIUS 300 km COUNT 21",
+            "GEORADIUS places 13 38 300 km COUNT 20 ANY STORE @",
+            "PFMERGE @ sparse1 sparse2",
+            "PFMERGE @ sparse1 dense");
+
+    /** Creates collections that are too large to be packed, with many ties. */
+    private static final String FILL =
+            """
+            for i = 1, 600 do
+              local member = 'm' .. i
+              redis.call('SADD', 'members', member)
+              redis.call('SET', 'weight:' .. member, i % 7)
+              for set = 1, 3 do redis.call('ZADD', 'scores' .. set, (i * set * 7919 % 101) / 7, member) end
+              redis.call('GEOADD', 'places', 12 + i % 50 / 17, 37 + i % 100 / 33, member)
+              redis.call('PFADD', 'sparse' .. i % 2 + 1, i)
+              redis.call('PFADD', 'dense', i, -i, i / 7, i / 11, member)
+            end
+            """;
+
+    private static final String NOT_IN_VALKEY = "(xnack|xcfgset|xidmprecord) .*|xadd .*'IDMP(AUTO)?'.*";
+    private static final String NOT_IN_REDIS_7_0 = NOT_IN_VALKEY + "|(hp?expire(at)?|h[gs]etex) .*";
+
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
     private final CommandTable table = new CloneMachine().commands();
-    private final RandomCommandGenerator commands = new RandomCommandGenerator(
-            table, random, List.of("watch"), "1", "1", "100000", "200000", "0", "-1", "4000000000", "4000000000000");
+    private final RandomCommandGenerator commands = newGenerator();
+    private final RandomCommandGenerator largeCommands = newGenerator().large();
     private final Set<String> succeeded = new HashSet<>();
     private final List<String> history = new ArrayList<>();
+
+    /** Matches the random commands whose effects the follower can't have. */
+    private Pattern excluded = Pattern.compile("");
 
     @Test
     @Timeout(600)
@@ -125,8 +178,12 @@ class FollowedClusterIT {
                         "--to",
                         standby.node(0).address())) {
             int attached = source.leader();
+            runStreamCommandsOfRedis8(port(source, attached));
             RedisTestData.ask(redis, "REPLICAOF", "127.0.0.1", port(source, attached));
             follow.awaitText("up to date");
+            runAmbiguousCommands(port(source, attached), true);
+            awaitEqual(port(source, attached), redis.port(), follow::output);
+            awaitEqual(port(source, attached), port(standby, 0), follow::output);
             for (int round = 0; round < ROUNDS; round++) {
                 if (round % ROUNDS_PER_KILL == ROUNDS_PER_KILL / 2) {
                     int killed = source.killLeader();
@@ -135,8 +192,8 @@ class FollowedClusterIT {
                 } else {
                     runRound(port(source, source.leader()), round);
                 }
-                awaitEqual(port(source, source.leader()), redis.port(), follow);
-                awaitEqual(port(source, source.leader()), port(standby, 0), follow);
+                awaitEqual(port(source, source.leader()), redis.port(), follow::output);
+                awaitEqual(port(source, source.leader()), port(standby, 0), follow::output);
                 history.clear();
             }
             assertEquals(
@@ -165,6 +222,104 @@ class FollowedClusterIT {
                 "these writes have never succeeded in the comparison");
     }
 
+    @Test
+    void redis70HasEveryKey(@TempDir Path folder) throws Exception {
+        followWith(RequiredPrograms.requireRedis70(), NOT_IN_REDIS_7_0, folder);
+    }
+
+    @Test
+    @Tag("long")
+    void valkeyHasEveryKey(@TempDir Path folder) throws Exception {
+        String program = NewerServersIT.programs().stream()
+                .filter(each -> each.contains("valkey"))
+                .findFirst()
+                .orElse("valkey-server");
+        RequiredPrograms.require(program);
+        followWith(program, NOT_IN_VALKEY, folder);
+    }
+
+    private void followWith(String program, String lacking, Path folder) throws Exception {
+        excluded = Pattern.compile(lacking, Pattern.DOTALL);
+        Callable<String> log = () -> Files.readString(folder.resolve("redis.log"), StandardCharsets.ISO_8859_1);
+        try (TestCluster source = start(1);
+                ReferenceRedisServer server =
+                        new ReferenceRedisServer(program, folder, "--propagation-error-behavior", "panic")) {
+            int port = port(source, 0);
+            RedisTestData.ask(server, "REPLICAOF", "127.0.0.1", port);
+            Await.until("the link", () -> RedisTestData.ask(server, "INFO", "replication")
+                    .contains("master_link_status:up"));
+            runAmbiguousCommands(port, !lacking.equals(NOT_IN_REDIS_7_0));
+            awaitEqual(port, server.port(), log);
+            for (int round = 0; round < ROUNDS / 3; round++) {
+                history.clear();
+                runRound(port, round);
+                awaitEqual(port, server.port(), log);
+            }
+            assertEquals(
+                    1,
+                    Pattern.compile("Full resync from")
+                            .matcher(log.call())
+                            .results()
+                            .count(),
+                    log.call());
+        }
+    }
+
+    /** Redis then gets a dump of the newest format. Otherwise it would need a second one before these commands. */
+    private void runStreamCommandsOfRedis8(int port) throws IOException {
+        try (RespTestClient client = new RespTestClient(port)) {
+            run(client, "XADD new 1 f v", "XGROUP CREATE new g 0", "XNACK new g FAIL IDS 1 1 FORCE");
+            run(client, "XCFGSET new IDMP-DURATION 1000", "XIDMPRECORD new producer message 1-0");
+        }
+    }
+
+    private void runAmbiguousCommands(int port, boolean hasFieldTtls) throws Exception {
+        List<Command> batch = new ArrayList<>(List.of(Command.of("EVAL", FILL, 0)));
+        Consumer<String> add = line -> batch.add(DumpPayloadSamples.command(line));
+        AMBIGUOUS.forEach(line -> add.accept(line.replace("@", "result" + batch.size())));
+        for (String operator : List.of("DIFF", "DIFF1", "ANDOR", "ONE")) {
+            for (String keys : List.of("new a b", "new a b c", "a a b", "b a b", "a a b c", "c a b c", "a a a")) {
+                add.accept("MSET a bitwise b operations c ~0?");
+                add.accept("BITOP " + operator + " " + keys);
+                add.accept("RENAME " + keys.split(" ", 2)[0] + " result" + batch.size());
+            }
+        }
+        for (DumpPayloadSamples.PayloadSample sample : DumpPayloadSamples.ALL) {
+            byte[] payload = sample.payload();
+            byte[] ofRedis8 = DumpPayload.of(RdbFormat.REDIS_8_8, out -> IntStream.range(0, DumpPayload.length(payload))
+                    .forEach(at -> out.writeByte(payload[at])));
+            batch.add(Command.of("RESTORE", sample.name(), 0, payload));
+            batch.add(Command.of("RESTORE", sample.name() + " of Redis 8", 100_000, ofRedis8));
+        }
+        if (hasFieldTtls) {
+            add.accept("HSET fields a 1 b 2 c 3");
+            add.accept("HEXPIRE fields 1000 FIELDS 2 a c");
+            batch.add(Command.of("EVAL", "redis.call('RESTORE', 'copy', 1e6, redis.call('DUMP', 'fields'))", 0));
+        }
+        batch.add(Command.of("SET", "long", "x".repeat(100_000), "EX", 100));
+        try (RespTestClient client = new RespTestClient(port)) {
+            run(client, batch);
+        }
+        assertEquals(
+                List.of(),
+                history.stream().filter(line -> line.contains("-> ErrorReply")).toList());
+    }
+
+    private RandomCommandGenerator newGenerator() {
+        return new RandomCommandGenerator(
+                table,
+                random,
+                List.of("watch"),
+                "1",
+                "1",
+                "100000",
+                "200000",
+                "0",
+                "-1",
+                "4000000000",
+                "4000000000000");
+    }
+
     private static TestCluster start(int nodes) {
         return TestCluster.of(nodes, CloneMachine::new)
                 .options(options -> options.durability(Durability.MEDIUM))
@@ -186,13 +341,25 @@ class FollowedClusterIT {
             client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random", "maxmemory", evicts ? 2_000 : 0);
             List<Command> batch = new ArrayList<>();
             while (batch.size() < COMMANDS_PER_ROUND) {
-                batch.add(
-                        round % 3 == 2
-                                ? commands.nextStreamOrGeoCommand()
-                                : round % 7 == 6 ? commands.nextHashCommand() : commands.next());
+                Command command = nextCommand(round);
+                if (!excluded.matcher(RandomCommandGenerator.spelled(command)).matches()) {
+                    batch.add(command);
+                }
             }
             run(client, batch);
         }
+    }
+
+    private Command nextCommand(int round) {
+        if (round % 3 == 2) {
+            return commands.nextStreamOrGeoCommand();
+        }
+        return switch (round % 7) {
+            case 3 -> commands.nextStringCommand();
+            case 4 -> largeCommands.next();
+            case 6 -> commands.nextHashCommand();
+            default -> commands.next();
+        };
     }
 
     private void runRareCommands(RespTestClient client, RespTestClient blocked) throws Exception {
@@ -253,7 +420,7 @@ class FollowedClusterIT {
     }
 
     /** Keys expire between the two reads, so only a lasting difference counts. */
-    private void awaitEqual(int sourcePort, int followerPort, BackgroundProgram follow) throws Exception {
+    private void awaitEqual(int sourcePort, int followerPort, Callable<String> log) throws Exception {
         List<Set<String>> latest = new ArrayList<>(List.of(Set.of(), Set.of()));
         try (RespTestClient source = new RespTestClient(sourcePort);
                 RespTestClient follower = new RespTestClient(followerPort)) {
@@ -272,7 +439,7 @@ class FollowedClusterIT {
                             + "\nonly in the follower: "
                             + latest.get(1).stream()
                                     .filter(line -> !latest.get(0).contains(line))
-                                    .toList() + "\n" + follow.output(),
+                                    .toList() + "\n" + log.call(),
                     e);
         }
     }

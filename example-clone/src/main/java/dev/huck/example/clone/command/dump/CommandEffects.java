@@ -6,11 +6,9 @@ import dev.huck.example.clone.command.support.ShortestDouble;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.example.clone.store.ReplicationEffects.ChangedKey;
-import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -148,7 +146,7 @@ public final class CommandEffects {
     private void addSet(Command set, List<ChangedKey> keys) {
         if (set.count() == 2) {
             effects.add(set);
-        } else if (set.encodedLength() > MAX_COPIED_BYTES && !hasComparison(set)) {
+        } else if (set.encodedLength() > MAX_COPIED_BYTES && !hasComparison(set) && !isDeleted(keys.get(0))) {
             effects.add(set);
             addDeadline(keys.get(0));
         } else {
@@ -164,29 +162,36 @@ public final class CommandEffects {
 
     /** Passes on the client's payload, which is often compressed, if its type is one of Redis 7.0. */
     private void addRestore(Command restore, List<ChangedKey> keys) {
-        StoredValue value = values.stored(keys.get(0));
         ByteBuffer payload = restore.buffer(2);
-        if (value == null || !DumpPayload.hasTypeOfRedis70(payload)) {
+        if (isDeleted(keys.get(0)) || !DumpPayload.hasTypeOfRedis70(payload)) {
             values.add(keys);
         } else if (DumpPayload.hasVersionOfRedis70(payload) && payload.remaining() > MAX_COPIED_BYTES) {
             effects.add(restore);
             addDeadline(keys.get(0));
         } else if (payload.remaining() <= effects.maxValueBytes()) {
             effects.add(ValueEffects.restore(
-                    restore.bytes(0), value.deadline(), DumpPayload.withVersionOfRedis70(payload)));
+                    restore.bytes(0), deadline(keys.get(0)), DumpPayload.withVersionOfRedis70(payload)));
         } else {
             effects.abandon();
         }
     }
 
     private void addDeadline(ChangedKey changed) {
-        DatabaseContents contents = database.open(changed.database());
-        long deadline = contents.deadline(changed.key());
+        long deadline = deadline(changed);
         if (deadline != ExpiryIndex.NONE) {
             effects.add("PEXPIREAT", changed.key(), deadline);
         } else {
-            effects.add(contents.get(changed.key()) == null ? "DEL" : "PERSIST", (Object) changed.key());
+            effects.add(isDeleted(changed) ? "DEL" : "PERSIST", (Object) changed.key());
         }
+    }
+
+    private long deadline(ChangedKey changed) {
+        return database.open(changed.database()).deadline(changed.key());
+    }
+
+    /** Asks for the deadline first, because reading a string with a TTL copies it. */
+    private boolean isDeleted(ChangedKey changed) {
+        return deadline(changed) == ExpiryIndex.NONE && values.stored(changed) == null;
     }
 
     /** The deletions come first, because a function may have moved to another library. */

@@ -144,6 +144,9 @@ public final class DumpRestoreCommands {
             database.set(context, key, value);
             readyKeys.markReady(context, key, value.kind());
             setAccessRecord(key, options, now);
+            if (builder.hasDisputedLength()) {
+                database.effects().sendResult();
+            }
         }
         reply.ok();
     }

@@ -14,6 +14,7 @@ import dev.huck.example.clone.store.HashValue;
 import dev.huck.example.clone.store.ListValue;
 import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.WriteContext;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoredValueBuilder implements RdbValueSink {
     private static final byte[] NOTHING = {};
+
+    /** Redis 7.0 and later servers pack elements of these lengths differently, and misread each other's. */
+    private static final Set<Integer> DISPUTED_LENGTHS = Set.of((1 << 14) - 6, (1 << 21) - 6, (1 << 28) - 6);
 
     private final CollectionElementStore elements;
     private final boolean isBeforeRedis74;
@@ -34,6 +38,8 @@ final class RestoredValueBuilder implements RdbValueSink {
     private StoredValue.@Nullable DataType kind;
     /** The content of the value, if it is a string or a stream. */
     private byte[] content = NOTHING;
+
+    private boolean hasDisputedLength;
 
     RestoredValueBuilder(WriteContext context, CollectionElementStore elements) {
         hash = new HashValue(context, elements, null);
@@ -57,6 +63,12 @@ final class RestoredValueBuilder implements RdbValueSink {
             list = ListValue.create(elements);
         }
         list.push(element, false);
+        hasDisputedLength |= DISPUTED_LENGTHS.contains(element.length);
+    }
+
+    /** Whether a follower might misread the payload, which is a list. */
+    boolean hasDisputedLength() {
+        return hasDisputedLength;
     }
 
     @Override

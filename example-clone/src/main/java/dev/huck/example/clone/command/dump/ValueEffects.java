@@ -81,12 +81,13 @@ final class ValueEffects {
 
     private void addPayload(byte[] key, StoredValue value) {
         ReadableBTree elements = database.elements().entries();
-        RdbFormat format = isVersion5 ? RdbValueWriter.oldestFormat(value, elements) : RdbFormat.REDIS_7_0;
+        RdbFormat oldest = RdbValueWriter.oldestFormat(value, elements);
+        RdbFormat format = !isVersion5 && oldest.equals(RdbFormat.DEFAULT) ? RdbFormat.REDIS_7_0 : oldest;
         Consumer<RdbOutput> content = out -> RdbValueWriter.write(value, elements, format, type -> {
             out.writeByte(type);
             return out;
         });
-        // The estimate is cheap, and above the payload's length. Only if it is too high is the payload measured.
+        // Measuring the payload takes as long as building it, so an estimate decides in the usual case.
         long length = database.estimatedBytes(value) <= effects.maxValueBytes() ? 0 : DumpPayload.lengthOf(content);
         if (length <= effects.maxValueBytes()) {
             effects.add(restore(key, value.deadline(), DumpPayload.of(format, content)));
