@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.command.stream.StreamPieceCommand;
+import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicationEffects;
@@ -37,6 +39,9 @@ class StreamEffectsIT {
 
     /** The fields of {@code XINFO STREAM} that no command carries to a follower, or that only some servers have. */
     private static final String LOCAL_FIELDS = "radix-tree-.*|(seen|active)-time|iids-duplicates";
+
+    /** The fields that older servers lack, and the lag, which they compute otherwise from the same data. */
+    private static final String FIELDS_OF_REDIS_8 = "|lag|idmp-.*|[ip]ids-.*|nacked-count";
 
     private final CloneMachine machine = new CloneMachine();
     private final SynchronousTestNode node = new SynchronousTestNode(machine);
@@ -132,6 +137,34 @@ class StreamEffectsIT {
         assertTrue(effects.stream().allMatch(each -> each.count() <= 501));
     }
 
+    @Test
+    void redis70FollowsTheImportOfAStreamInPieces(@TempDir Path folder) throws Exception {
+        deliver(5_000);
+        node.line("XACK s g 7");
+        node.line("XDEL s 7");
+        List<byte[]> pieces = new ArrayList<>();
+        byte[] whole = ((Result.Bulk) node.send("DUMP", "s")).bytes();
+        DumpPayload.readStream(whole, Long.MAX_VALUE, piece -> pieces.add(DumpPayload.of(piece)));
+        node.line("DEL s");
+        node.line("IMPORT BEGIN run");
+        effects.clear();
+        for (int i = 0; i < pieces.size(); i++) {
+            byte[] step = LogReplayer.encode(
+                    i == 0
+                            ? Command.of("RESTORE", "s", 0, pieces.get(i))
+                            : Command.of(StreamPieceCommand.NAME, "s", pieces.get(i)));
+            node.send("IMPORT", "STEP", "run", i + 1, "", 0, step.length, step).orThrow();
+        }
+        try (ReferenceRedisServer follower = new ReferenceRedisServer(RequiredPrograms.requireRedis70(), folder)) {
+            for (Command effect : effects) {
+                follower.ask(effect).result().orThrow();
+            }
+            Command info = Command.of("XINFO", "STREAM", "s", "FULL", "COUNT", 0);
+            Pattern ignored = Pattern.compile(LOCAL_FIELDS + FIELDS_OF_REDIS_8);
+            assertEquals(text(node.send(info), ignored), text(follower.ask(info).result(), ignored));
+        }
+    }
+
     static Stream<String> servers() {
         return Stream.concat(
                         Stream.of(REDIS_7_0, "redis-server"),
@@ -146,8 +179,7 @@ class StreamEffectsIT {
         RequiredPrograms.requireRedis88();
         boolean isRedis8 = server.equals("redis-server");
         String program = server.equals(REDIS_7_0) ? RequiredPrograms.requireRedis70() : server;
-        // The other servers compute other lags from the same data.
-        Pattern ignored = Pattern.compile(LOCAL_FIELDS + (isRedis8 ? "" : "|lag|idmp-.*|[ip]ids-.*|nacked-count"));
+        Pattern ignored = Pattern.compile(LOCAL_FIELDS + (isRedis8 ? "" : FIELDS_OF_REDIS_8));
         StreamCommandGenerator commands = new StreamCommandGenerator(new Random(SEED), false);
         node.send("config-set", ReplicatedSettings.STREAM_BLOCK, 4);
         try (ReferenceRedisServer follower = new ReferenceRedisServer(program, folder)) {

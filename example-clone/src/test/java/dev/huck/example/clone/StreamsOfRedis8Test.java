@@ -11,10 +11,10 @@ import dev.huck.example.clone.command.stream.IdmpOption;
 import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,9 +57,8 @@ class StreamsOfRedis8Test {
     }
 
     private Result step(Command command) {
-        ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
-        command.encode(bytes);
-        return node.send("IMPORT", "STEP", "run", ++steps, "", 0, bytes.capacity(), bytes.array());
+        byte[] bytes = LogReplayer.encode(command);
+        return node.send("IMPORT", "STEP", "run", ++steps, "", 0, bytes.length, bytes);
     }
 
     @Test
@@ -181,6 +180,34 @@ class StreamsOfRedis8Test {
                 .toString()
                 .contains("does not continue"));
         assertArrayEquals(whole, dump("copy"));
+    }
+
+    @Test
+    void pendingEntriesAndTheirLongNamesCountForTheHeapGuard() {
+        ask("XGROUP CREATE s g 0 MKSTREAM");
+        for (int id = 1; id <= 4_000; id++) {
+            node.send("XADD", "s", id, "f", "v");
+        }
+        ask("XREADGROUP GROUP g c STREAMS s >");
+        ask("XGROUP CREATE s unread 0");
+        String name = "n".repeat(1_000);
+        ask("XGROUP CREATE t g 0 MKSTREAM");
+        for (int id = 1; id <= 1_000; id++) {
+            node.send("XADD", "t", id, "f", "v");
+        }
+        ask("XREADGROUP GROUP g " + name + " STREAMS t >");
+        byte[] payload = dump("t");
+        ask("DEL t");
+        node.send("config-set", ReplicatedSettings.HEAP_SIZE, 1_400_000).orThrow();
+        for (String line : List.of(
+                "XREADGROUP GROUP unread " + name + " STREAMS s >",
+                "XAUTOCLAIM s g " + name + " 0 0 COUNT 4000",
+                "XREADGROUP GROUP g c CLAIM 0 COUNT 1 STREAMS s >",
+                "XPENDING s g - + 4000")) {
+            assertTrue(ask(line).startsWith("OOM"), line);
+        }
+        assertTrue(node.send("RESTORE", "t", 0, payload).toString().contains("in one piece"));
+        assertEquals("s 1-0 f v", ask("XREADGROUP GROUP unread c COUNT 1 STREAMS s >"));
     }
 
     @Test

@@ -165,12 +165,13 @@ final class RdbStreamReader {
         }
         Set<ByteBuffer> names = new HashSet<>();
         for (long left = in.count(); left > 0; left--) {
-            consumer(name(names));
+            consumer(name, name(names));
         }
         for (long left = type >= RdbType.STREAM_OF_8_8 ? in.count() : 0; left > 0; left--) {
             if (!sink.acceptsStreamsOfRedis8()) {
                 throw RdbException.unsupported("entries that XNACK has released: claim or acknowledge them first");
             }
+            in.counted(name);
             pieces.addPending(nextPending(), true);
         }
         check(unowned == null || unowned.size() == 0);
@@ -188,10 +189,14 @@ final class RdbStreamReader {
         return order < 0 ? 0 : order == 0 ? 1 : RdbStream.UNKNOWN;
     }
 
-    private void consumer(byte[] name) throws IOException {
+    private void consumer(byte[] group, byte[] name) throws IOException {
         long seen = in.littleEndian(Long.BYTES);
         pieces.addConsumer(name, seen, type >= RdbType.STREAM_OF_7_2 ? in.littleEndian(Long.BYTES) : seen);
         for (long left = in.count(); left > 0; left--) {
+            if (sink.acceptsStreamsOfRedis8()) { // The clone stores the names with each pending entry.
+                in.counted(group);
+                in.counted(name);
+            }
             pieces.addPending(nextPending(), false);
         }
     }

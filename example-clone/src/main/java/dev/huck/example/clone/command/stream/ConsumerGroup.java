@@ -23,6 +23,7 @@ final class ConsumerGroup {
 
     private static final byte[] NOTHING = {};
     private static final int QUEUED_AT_ONCE = 100;
+    private static final int UNCHECKED_NAME_BYTES = 512;
 
     /** The active time of a consumer that has never received an entry. */
     static final long NEVER = -1;
@@ -52,6 +53,11 @@ final class ConsumerGroup {
     record PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries, boolean isReleased) {
         PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries) {
             this(id, consumer, delivered, deliveries, false);
+        }
+
+        /** Estimates the heap memory of this decoded entry, in bytes. */
+        long size() {
+            return 4L * Long.BYTES + consumer.length;
         }
 
         /** Returns the milliseconds since the entry was last delivered. */
@@ -309,6 +315,19 @@ final class ConsumerGroup {
         return entry.isReleased ? released : named(byConsumer, entry.consumer);
     }
 
+    /**
+     * Checks that there is memory for the copies of long names that pending entries store. Usual names need no check, so that
+     * consumers can go on emptying a stream when memory is full.
+     *
+     * @throws dev.huck.raft.api.CommandException if there is not enough memory
+     */
+    void checkRoomForNames(WriteContext context, CommandHeapGuard guard, int consumerBytes, long entries) {
+        long bytes = 2L * consumerBytes + 3L * name.length;
+        if (bytes > UNCHECKED_NAME_BYTES && !CommandVersionGate.isBeforeRedis8(context)) {
+            guard.checkGrowth(bytes * entries);
+        }
+    }
+
     PendingEntryQueue queue() {
         return queue;
     }
@@ -323,7 +342,7 @@ final class ConsumerGroup {
             return;
         }
         long count = countPending();
-        guard.checkGrowth(count * PendingEntryQueue.BYTES_PER_ENTRY);
+        guard.checkGrowth(count * (PendingEntryQueue.BYTES_PER_ENTRY + name.length));
         queue.markComplete();
         for (long rank = 0; rank < count; rank += QUEUED_AT_ONCE) {
             for (PendingEntry entry : pending(null, pendingId(rank), QUEUED_AT_ONCE)) {

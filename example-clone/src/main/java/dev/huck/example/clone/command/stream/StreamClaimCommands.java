@@ -58,6 +58,7 @@ public final class StreamClaimCommands {
         ClaimProgress claim = new ClaimProgress(context, command);
         StreamClaimOptions options = StreamClaimOptions.ofClaim(command, ExpiryIndex.now(context));
         ConsumerGroup group = claim.group;
+        group.checkRoomForNames(context, streams.memoryGuard(), command.length(2), options.ids.size());
         if (options.lastId.isAfter(group.lastDelivered())) {
             group.moveTo(options.lastId, group.entriesRead());
         }
@@ -80,6 +81,8 @@ public final class StreamClaimCommands {
     private void xautoclaim(WriteContext context, Command command, Reply reply) {
         StreamClaimOptions options = StreamClaimOptions.ofAutoClaim(command, ExpiryIndex.now(context));
         ClaimProgress claim = new ClaimProgress(context, command);
+        claim.group.checkRoomForNames(
+                context, streams.memoryGuard(), command.length(2), Math.min(options.count, claim.group.countPending()));
         claim.markSeen();
         List<PendingEntry> next = claim.group.pending(null, options.start, 1);
         for (long attempts = options.count * ATTEMPTS_PER_CLAIM;

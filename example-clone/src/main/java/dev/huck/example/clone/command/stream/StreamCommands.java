@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.XaddArguments.IdempotentId;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
@@ -95,6 +96,15 @@ public final class StreamCommands {
         new XnackCommand(this, readyKeys).declare(table);
         new StreamIdmpCommands(database, this).declare(table);
         new StreamPieceCommand(database, this).declare(table);
+    }
+
+    CommandHeapGuard memoryGuard() {
+        return database.memoryGuard();
+    }
+
+    /** Returns a counter for the pending entries of a reply. Under the earlier command versions, it has no limit. */
+    CommandHeapGuard.AllocationCounter newPendingCounter(ReadContext context) {
+        return (CommandVersionGate.isBeforeRedis8(context) ? CommandHeapGuard.UNLIMITED : memoryGuard()).newCounter();
     }
 
     ReplicationEffects effects() {

@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -84,7 +85,7 @@ public final class StreamPendingEntryCommands {
         if (filter == null) {
             writeSummary(reply, group);
         } else {
-            writeList(reply, group, filter, ExpiryIndex.now(context));
+            writeList(reply, group, filter, ExpiryIndex.now(context), streams.newPendingCounter(context));
         }
     }
 
@@ -111,11 +112,17 @@ public final class StreamPendingEntryCommands {
         }
     }
 
-    private static void writeList(Reply reply, ConsumerGroup group, XpendingFilter filter, long now) {
+    private static void writeList(
+            Reply reply,
+            ConsumerGroup group,
+            XpendingFilter filter,
+            long now,
+            CommandHeapGuard.AllocationCounter allocations) {
         List<PendingEntry> found = new ArrayList<>();
         group.visitPending(filter.consumer, filter.from, pending -> {
             boolean continues = found.size() < filter.limit && !pending.id().isAfter(filter.to);
             if (continues && pending.isIdleFor(filter.idle, now)) {
+                allocations.add(pending.size());
                 found.add(pending);
             }
             return continues;

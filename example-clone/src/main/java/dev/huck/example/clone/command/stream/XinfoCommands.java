@@ -4,7 +4,6 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
-import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
@@ -116,7 +115,7 @@ public final class XinfoCommands {
         if (hasReleased) {
             field(reply, "nacked-count", group.queue().countReleased());
         }
-        writePending(reply, group.pending(null, StreamId.MIN, limit), true);
+        writePending(reply, group, null, limit);
         List<GroupConsumer> consumers = group.consumers();
         reply.text("consumers");
         reply.array(consumers.size());
@@ -128,22 +127,25 @@ public final class XinfoCommands {
                 field(reply, "active-time", consumer.active());
             }
             field(reply, "pel-count", group.countPending(consumer.name()));
-            writePending(reply, group.pending(consumer.name(), StreamId.MIN, limit), false);
+            writePending(reply, group, consumer.name(), limit);
         }
     }
 
-    private static void writePending(Reply reply, List<PendingEntry> entries, boolean withConsumer) {
+    /** Writes the pending entries of a consumer, or of the group for null, without collecting them. */
+    private static void writePending(Reply reply, ConsumerGroup group, byte @Nullable [] consumer, long limit) {
+        long[] left = {Math.min(limit, consumer == null ? group.countPending() : group.countPending(consumer))};
         reply.text("pending");
-        reply.array(entries.size());
-        for (PendingEntry pending : entries) {
-            reply.array(withConsumer ? 4 : 3);
+        reply.array((int) left[0]);
+        group.visitPending(consumer, StreamId.MIN, pending -> {
+            reply.array(consumer == null ? 4 : 3);
             reply.text(pending.id().toString());
-            if (withConsumer) {
+            if (consumer == null) {
                 reply.bulk(pending.consumer());
             }
             reply.integer(pending.delivered());
             reply.integer(pending.deliveries());
-        }
+            return --left[0] > 0;
+        });
     }
 
     private static void writePosition(ReadContext context, Reply reply, StreamValue stream, ConsumerGroup group) {

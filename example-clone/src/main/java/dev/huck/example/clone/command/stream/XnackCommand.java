@@ -108,6 +108,7 @@ final class XnackCommand {
             throw XgroupCommands.noKeyOrGroup(command.bytes(0), command.bytes(1), "");
         }
         XnackOptions options = XnackOptions.of(command);
+        group.checkRoomForNames(context, streams.memoryGuard(), 0, options.ids.size());
         long released = 0;
         for (StreamId id : options.ids) {
             PendingEntry pending = group.pending(id);

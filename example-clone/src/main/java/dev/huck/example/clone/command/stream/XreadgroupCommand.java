@@ -179,13 +179,14 @@ public final class XreadgroupCommand {
             }
             StreamEntry entry = stream.entry(id);
             if (entry != null) {
-                allocations.count(entry.size() + pending.consumer().length);
+                allocations.count(entry.size() + pending.size());
                 receiver.accept(entry, new Claimed(pending.idle(now), pending.deliveries()));
                 taken.add(pending);
             }
             return taken.size() < options.maxEntries(false);
         });
         byte[] consumer = options.consumer();
+        group.checkRoomForNames(context, database.memoryGuard(), consumer.length, taken.size());
         if (!taken.isEmpty()) {
             groups.touchConsumer(context, options.key(which), group, consumer, true);
         }
@@ -221,6 +222,8 @@ public final class XreadgroupCommand {
             }
             return entries;
         }
+        group.checkRoomForNames(
+                context, database.memoryGuard(), consumer.length, options.needsAck() ? entries.size() : 0);
         groups.touchConsumer(context, options.key(which), group, consumer, options.needsAck());
         ConsumerGroupLag progress = new ConsumerGroupLag(context, stream);
         long read = group.entriesRead();
@@ -248,11 +251,15 @@ public final class XreadgroupCommand {
         byte[] consumer = options.consumer();
         groups.touchConsumer(context, options.key(which), group, consumer, false);
         List<StreamEntry> entries = new ArrayList<>();
-        for (PendingEntry pending : group.pending(consumer, after.next(), options.maxEntries(false))) {
-            // At least one entry is returned, because an empty reply would mean that no entry is pending.
-            if (!entries.isEmpty() && allocations.isFull()) {
-                break;
-            }
+        List<PendingEntry> next = group.pending(consumer, after.next(), 1);
+        // At least one entry is returned, because an empty reply would mean that no entry is pending.
+        while (!next.isEmpty()
+                && entries.size() < options.maxEntries(false)
+                && (entries.isEmpty() || !allocations.isFull())) {
+            PendingEntry pending = next.get(0);
+            next = pending.id().equals(StreamId.MAX)
+                    ? List.of()
+                    : group.pending(consumer, pending.id().next(), 1);
             StreamEntry entry = stream.entry(pending.id());
             allocations.count(entry == null ? 0 : entry.size());
             if (entry != null) {
