@@ -150,7 +150,7 @@ public interface Caller {
     /**
      * Submits a write on the state machine's behalf, to replicate a fact that only this node knows, such as the size of
      * its heap. The node sends the write at once, with all permissions, and discards the reply. The write usually
-     * reaches the log before the command that is being routed, but it may also be lost.
+     * reaches the log before the command that is being routed, but it may also be lost. It is never redirected.
      *
      * @param write the write command; passed to {@link Machine#command} before this method returns
      */

@@ -248,6 +248,16 @@ public final class CommandTable {
     }
 
     /**
+     * Whether a command was declared with {@link Builder#takeover}.
+     *
+     * @param command the command
+     * @return true if the command takes over its connection
+     */
+    public boolean takesOver(Command command) {
+        return rows.find(command) instanceof TakeoverEntry;
+    }
+
+    /**
      * The descriptions of the commands and their subcommands, in the order of declaration.
      *
      * @return the descriptions

@@ -24,6 +24,7 @@ import dev.huck.raft.core.model.group.ClusterPorts;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RedisClusterNode;
+import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
 import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -386,6 +387,12 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         }
         boolean hasShard = ClusterPorts.of(node().options()).arePerShard(shards);
         return new RedisClusterNode(cluster().id(), hasShard ? clusterPortIndex % shards : RedisClusterNode.LED_SHARDS);
+    }
+
+    @Override
+    public @Nullable Machine machineOfShard(int shard) {
+        RunningReplica replica = replica(ShardTable.groupOf(shard));
+        return replica == null ? null : replica.context().machine();
     }
 
     @Override

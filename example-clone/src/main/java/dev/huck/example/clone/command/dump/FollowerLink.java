@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,9 @@ final class FollowerLink implements RdbSyncCommand.Sender {
     private static final int MAX_LINKS = 1_024;
 
     private static final Semaphore LINKS = new Semaphore(MAX_LINKS);
+
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final AtomicLong NEXT_WARNING = new AtomicLong(System.nanoTime());
 
     private final FollowerHandshake handshake;
     private final FollowerCapabilities capabilities;
@@ -79,12 +83,21 @@ final class FollowerLink implements RdbSyncCommand.Sender {
                 follow(replica, download, entry);
             }
         } catch (CommandException e) {
-            LOG.warn("the follower {} is refused: {}", remote, e.getMessage());
+            warnOfRefusal(e);
             throw e;
         } catch (IOException e) {
             LOG.info("the follower {} is disconnected: {}", remote, e.getMessage());
         } finally {
             LINKS.release();
+        }
+    }
+
+    /** A refused Redis asks again every second. */
+    private void warnOfRefusal(CommandException refusal) {
+        long now = System.nanoTime();
+        long due = NEXT_WARNING.get();
+        if (now - due >= 0 && NEXT_WARNING.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
+            LOG.warn("the follower {} is refused: {}", remote, refusal.getMessage());
         }
     }
 

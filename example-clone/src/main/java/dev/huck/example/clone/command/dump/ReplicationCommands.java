@@ -34,6 +34,9 @@ public final class ReplicationCommands {
 
     static final String GETACK = "replication-getack";
 
+    /** The field of the status with the real size of the group's backlog. */
+    static final String BACKLOG_SIZE = "backlog-size";
+
     private static final String NAME = "replication";
     private static final String STOP = "replication-stop";
     private static final long MIN_BACKLOG_BYTES = 16 << 10;
@@ -173,7 +176,7 @@ public final class ReplicationCommands {
                         .toList());
         fields.put("moved-to", readOnly.movedTo());
         fields.put("is-standby", imports.isActive() ? 1 : 0);
-        fields.put("backlog-size", stream.backlogBytes());
+        fields.put(BACKLOG_SIZE, stream.ownBacklogBytes());
         fields.put("backlog-size-requested", stream.requestedBacklogBytes());
         reply.value(fields);
     }

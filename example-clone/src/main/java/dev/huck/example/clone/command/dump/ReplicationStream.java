@@ -114,9 +114,7 @@ public final class ReplicationStream {
     private void append(ByteBuffer bytes) {
         ReplicationBacklog current = backlog;
         if (current != null) {
-            current.append(
-                    bytes,
-                    backlogBytes() / Math.max(1, database.settings().shard().count()));
+            current.append(bytes, ownBacklogBytes());
         }
     }
 
@@ -229,6 +227,11 @@ public final class ReplicationStream {
     long backlogBytes() {
         long heap = database.settings().heapSize();
         return heap == 0 ? backlogBytes : Math.min(backlogBytes, heap / HEAP_DIVISOR);
+    }
+
+    /** Returns this group's part of {@link #backlogBytes}. */
+    long ownBacklogBytes() {
+        return backlogBytes() / Math.max(1, database.settings().shard().count());
     }
 
     void setBacklogBytes(long bytes) {

@@ -30,6 +30,11 @@ public final class ShardedReplicationStatus {
             }
         }
         Map<String, Result> merged = fields(ofDefaultGroup);
+        ofShards.stream()
+                .filter(Result.Array.class::isInstance)
+                .map(status -> fields((Result.Array) status).get(ReplicationCommands.BACKLOG_SIZE))
+                .findAny()
+                .ifPresent(size -> merged.put("backlog-size-per-shard", size));
         if (!unfenced.isEmpty() && unfenced.size() <= ofShards.size()) {
             merged.put(MOVED_TO, text(""));
             merged.put("fence-missing-in", new Result.Array(unfenced));

@@ -4,10 +4,13 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,9 @@ final class StateAccess {
 
     private static final String PROPOSE_TOKEN = UUID.randomUUID().toString();
 
+    /** Linearizable, and unlike a read at {@link Consistency#HIGH} never redirected to the leader. */
+    private static final ReadOptions HERE = ReadOptions.at(Consistency.LOW).maxStale(Duration.ZERO);
+
     /** Static because a node replaces its state machine when it installs a snapshot. */
     private static final Map<String, Consumer<RdbSyncCommand>> PENDING = new ConcurrentHashMap<>();
 
@@ -34,7 +40,7 @@ final class StateAccess {
     /**
      * Blocks until the function has run, which it does exactly once unless this method throws.
      *
-     * @throws CommandException if the replica can't read now
+     * @throws CommandException if the replica can't read now, or the function throws it
      */
     static <T> T call(Node replica, Function<RdbSyncCommand, T> function) {
         String id = UUID.randomUUID().toString();
@@ -45,7 +51,11 @@ final class StateAccess {
             throw new CommandException(
                     reply instanceof Result.Error error ? error.message() : "ERR the read has not run");
         }
-        return result.join();
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof CommandException refusal ? refusal : e;
+        }
     }
 
     /**
@@ -72,7 +82,7 @@ final class StateAccess {
 
     private static Result send(Node replica, Command command) {
         try (Client client = replica.client()) {
-            return client.send(command).toCompletableFuture().join();
+            return client.send(HERE, command).toCompletableFuture().join();
         } catch (HuckException | CompletionException e) {
             return new Result.Error("CLUSTERDOWN the replica has stopped");
         }
@@ -88,7 +98,7 @@ final class StateAccess {
         } else if (!command.name().equals(COMMAND) || command.count() != 1 || !PENDING.containsKey(command.string(0))) {
             return false;
         }
-        applier.readHere(
+        applier.read(
                 (context, same, reply) -> {
                     state.copy().requireWhole();
                     Consumer<RdbSyncCommand> call = PENDING.remove(same.string(0));

@@ -64,7 +64,8 @@ public final class ShardRules {
             }
             case "sync", "psync" ->
                 throw new CommandException(
-                        "ERR each shard has its own data: use bin/clone export or follow, which fetch that of each");
+                        "ERR each shard has its own data: connect to a shard's own cluster port, or use bin/clone export"
+                                + " or follow, which fetch the data of all shards");
             case "shardcheck" -> throw new CommandException("ERR this cluster has shards already");
             default -> {}
         }

@@ -191,6 +191,8 @@ public final class ShardRouter {
             spec.accept(command);
             home.calls().monitor(resolved, 0);
             routeToShards(request, command, tips, spec.flags().contains("write"));
+        } else if (routes.isShardPort() && home.machine().commands().takesOver(command)) {
+            routes.afterEarlierCommands(() -> routes.send(routes.routeOf(CommandSlots.NONE), request));
         } else {
             sharding().check(command);
             routes.home.add(request);

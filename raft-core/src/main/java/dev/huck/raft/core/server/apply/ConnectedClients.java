@@ -13,6 +13,11 @@ public interface ConnectedClients extends InternalClients {
     /** Opens an internal client whose commands wait for a leader, as those of ordinary clients do. */
     InternalClient openWaiting();
 
+    /** Like {@link #openWaiting}, for a client that is never redirected. */
+    default InternalClient openWaitingAndForwarding() {
+        return openWaiting();
+    }
+
     /** Opens an in-process client that acts for a connection; {@code user} is null for all permissions. */
     Client openFor(String remote, @Nullable ConnectionPrincipal user);
 

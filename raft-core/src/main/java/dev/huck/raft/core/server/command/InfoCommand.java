@@ -16,13 +16,11 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -317,28 +315,34 @@ final class InfoCommand {
     private void replication(GroupChannel client, BiConsumer<String, Object> line) {
         TopologyView view = topology.viewFor(client);
         ReplicationRole role = ReplicationRole.of(client, view, options.standalone());
+        ReplicationOffsets offsets = ReplicationOffsets.of(client, role, view.status.commitIndex());
         boolean isMaster = role.isMaster();
         line.accept("role", isMaster ? "master" : "slave");
         if (!isMaster) {
             line.accept("master_host", role.masterHost());
             line.accept("master_port", role.masterPort());
             line.accept("master_link_status", role.isLinkUp() ? "up" : "down");
-            line.accept("slave_repl_offset", view.status.appliedIndex());
+            line.accept("slave_repl_offset", offsets.id() == null ? view.status.appliedIndex() : offsets.offset());
             line.accept("slave_read_only", options.forward() && client.clusterNode() == null ? 0 : 1);
         }
         snapshotTransfer(isMaster, line);
-        List<TopologyNode> replicas = role.replicas();
         line.accept(
                 "connected_slaves",
-                replicas.stream().filter(node -> !node.isSilent()).count());
+                offsets.replicas().stream()
+                        .filter(ReplicationOffsets.Replica::isOnline)
+                        .count());
         int number = 0;
-        for (TopologyNode node : replicas) {
+        for (ReplicationOffsets.Replica each : offsets.replicas()) {
             line.accept(
                     "slave" + number++,
-                    "ip=" + node.host() + ",port=" + node.port() + ",state=" + (node.isSilent() ? "offline" : "online")
-                            + ",offset=" + node.applied() + ",lag=0");
+                    "ip=" + each.host() + ",port=" + each.port() + ",state=" + each.state() + ",offset=" + each.offset()
+                            + ",lag=" + each.lagSeconds());
         }
-        line.accept("master_repl_offset", view.status.commitIndex());
+        String id = offsets.id();
+        if (id != null) {
+            line.accept("master_replid", id);
+        }
+        line.accept("master_repl_offset", offsets.offset());
     }
 
     /** A standalone node always reports the role of a master, and may still receive a snapshot. */

@@ -163,7 +163,8 @@ final class RedisClusterCommands {
                 (client, command) -> client.answer(
                         reply -> {
                             TopologyView view = topology.viewFor(client);
-                            ReplicationRole.of(client, view, isStandalone).write(view.status.appliedIndex(), reply);
+                            ReplicationRole role = ReplicationRole.of(client, view, isStandalone);
+                            role.write(ReplicationOffsets.of(client, role, view.status.appliedIndex()), reply);
                         },
                         command));
     }

@@ -41,15 +41,16 @@ record ReplicationRole(boolean isMaster, List<TopologyNode> replicas, @Nullable 
     }
 
     /** Writes the reply to {@code ROLE}. */
-    void write(long offset, Reply reply) {
+    void write(ReplicationOffsets offsets, Reply reply) {
+        long offset = offsets.offset();
         if (isMaster) {
             reply.value(List.of(
                     "master",
                     offset,
-                    replicas.stream()
-                            .filter(node -> !node.isSilent())
-                            .map(node ->
-                                    List.of(node.host(), Integer.toString(node.port()), Long.toString(node.applied())))
+                    offsets.replicas().stream()
+                            .filter(ReplicationOffsets.Replica::isOnline)
+                            .map(each ->
+                                    List.of(each.host(), Integer.toString(each.port()), Long.toString(each.offset())))
                             .toList()));
         } else {
             reply.value(List.of("slave", masterHost(), masterPort(), isLinkUp ? "connected" : "connect", offset));

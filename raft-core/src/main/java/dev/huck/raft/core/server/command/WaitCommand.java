@@ -6,6 +6,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * Redis's {@code WAIT} command. A write is answered only once a majority has it, so {@code WAIT} blocks only if the
- * client asks for more replicas than that; the leader then counts the members that have applied the write.
+ * client asks for more replicas than that; the leader then counts the members that have applied the write. Servers that
+ * follow this replica's {@linkplain ReplicationInfo stream} count too, because {@code INFO replication} lists them.
  */
 final class WaitCommand {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -52,7 +54,7 @@ final class WaitCommand {
         client.answerLater(
                 () -> {
                     CompletableFuture<Consumer<Reply>> answer = new CompletableFuture<>();
-                    poll(client, wanted, environment.nanoTime(), timeoutNanos, answer);
+                    poll(client, wanted, new FollowerCounter(client), environment.nanoTime(), timeoutNanos, answer);
                     return answer;
                 },
                 command);
@@ -82,14 +84,47 @@ final class WaitCommand {
     private void poll(
             GroupChannel client,
             long wanted,
+            FollowerCounter followers,
             long since,
             long timeoutNanos,
             CompletableFuture<Consumer<Reply>> answer) {
         long replicas = countReplicas(topology.view(), client.replies().highestIndexShown);
+        replicas += followers.count(wanted - replicas);
         if (replicas >= wanted || isExpired(client, environment.nanoTime() - since, timeoutNanos)) {
-            answer.complete(reply -> reply.integer(replicas));
+            long counted = replicas;
+            answer.complete(reply -> reply.integer(counted));
         } else {
-            client.runner().schedule(POLL_INTERVAL_NANOS, () -> poll(client, wanted, since, timeoutNanos, answer));
+            client.runner()
+                    .schedule(POLL_INTERVAL_NANOS, () -> poll(client, wanted, followers, since, timeoutNanos, answer));
+        }
+    }
+
+    /** Counts the servers that have reported the offset of a client's last write. */
+    private static final class FollowerCounter {
+        private final GroupChannel client;
+        private long offset = Long.MAX_VALUE;
+        private boolean hasAsked;
+
+        FollowerCounter(GroupChannel client) {
+            this.client = client;
+        }
+
+        /** @param needed how many servers the client waits for; asking them for their offsets costs a log entry */
+        long count(long needed) {
+            boolean isApplied = client.runner().appliedIndex() >= client.replies().highestIndexShown;
+            ReplicationInfo stream = client.machine().replication();
+            if (stream == null || !isApplied) {
+                return 0;
+            }
+            offset = Math.min(offset, stream.offset());
+            long count = stream.followers().stream()
+                    .filter(each -> each.offset() >= offset)
+                    .count();
+            if (count < needed && !hasAsked) {
+                hasAsked = true;
+                stream.requestAcknowledgements().run();
+            }
+            return count;
         }
     }
 

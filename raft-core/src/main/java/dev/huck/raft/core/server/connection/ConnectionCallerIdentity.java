@@ -195,7 +195,7 @@ public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
     @Override
     public void propose(Command write) {
         // The connection's own command may wait for a leader, and must not overtake this write.
-        ProposedWriteSender.send(context.clients().openWaiting(), write);
+        ProposedWriteSender.send(context.clients().openWaitingAndForwarding(), write);
     }
 
     /** Thread-safe. */

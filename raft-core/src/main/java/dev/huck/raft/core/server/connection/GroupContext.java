@@ -4,6 +4,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.core.engine.ClusterHealthSource;
 import dev.huck.raft.core.model.group.RedisClusterNode;
@@ -34,6 +35,11 @@ public interface GroupContext {
      * @param clusterPortIndex see {@link dev.huck.raft.api.spi.ClientConnection#clusterPortIndex}
      */
     default @Nullable RedisClusterNode clusterNodeAt(int clusterPortIndex) {
+        return null;
+    }
+
+    /** Returns the state machine of this node's replica of a shard; null if none runs. */
+    default @Nullable Machine machineOfShard(int shard) {
         return null;
     }
 

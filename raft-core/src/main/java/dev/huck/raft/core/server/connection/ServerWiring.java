@@ -149,6 +149,13 @@ public final class ServerWiring implements ConnectedClients {
     }
 
     @Override
+    public InternalClient openWaitingAndForwarding() {
+        LocalClient client = LocalClient.forwarding(context, runner);
+        client.waitForLeaders();
+        return client;
+    }
+
+    @Override
     public InternalClient openForwarding() {
         return LocalClient.forwarding(context, runner);
     }
