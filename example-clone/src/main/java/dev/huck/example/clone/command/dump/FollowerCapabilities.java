@@ -21,7 +21,7 @@ final class FollowerCapabilities {
     /** Redis asks for a dump every second, which would keep the node busy. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** When each follower, by its address, has last failed to load a dump that may have been too new for it. */
+    /** When each follower, by its address, has last got a dump that may be too new for it, and that it has not loaded. */
     private static final Map<String, Long> FAILED = new ConcurrentHashMap<>();
 
     private final FollowerHandshake handshake;
@@ -105,16 +105,21 @@ final class FollowerCapabilities {
         return feature == null ? "" : feature.description;
     }
 
-    /** Records that the follower has left without loading its dump. Returns what it may lack; null if it lacks nothing. */
-    @Nullable
-    String onDumpNotLoaded() {
-        if (!isTested) {
-            return null;
+    /** Counts a dump that tests the follower as failed, until {@link #onAcknowledged}. */
+    void onDumpSent() {
+        if (isTested) {
+            long now = System.nanoTime();
+            FAILED.values().removeIf(failedAt -> now - failedAt >= RETRY_NANOS);
+            FAILED.put(address(), now);
         }
-        long now = System.nanoTime();
-        FAILED.values().removeIf(failedAt -> now - failedAt >= RETRY_NANOS);
-        FAILED.put(address(), now);
-        return describe(provenVersion);
+    }
+
+    /** Records that the follower has reported an offset, which it does once it has loaded its dump. */
+    void onAcknowledged() {
+        if (isTested) {
+            isTested = false;
+            FAILED.remove(address());
+        }
     }
 
     private String address() {

@@ -125,17 +125,6 @@ final class FollowerLink implements RdbSyncCommand.Sender {
             }
             entry.onStreaming(continued == null ? 0 : reader.position());
             stream(start, replica, download);
-        } finally {
-            if (continued == null && download.hasClientLeft() && download.acknowledgement() == null) {
-                warnOfDumpNotLoaded();
-            }
-        }
-    }
-
-    private void warnOfDumpNotLoaded() {
-        String needs = capabilities.onDumpNotLoaded();
-        if (needs != null) {
-            LOG.warn("the follower {} has not loaded its dump, and may be too old: the cluster has {}", remote, needs);
         }
     }
 
@@ -188,6 +177,7 @@ final class FollowerLink implements RdbSyncCommand.Sender {
                             + start.reader().position()));
                 }
                 dump.send(format, handshake, download);
+                capabilities.onDumpSent();
             } catch (IOException | RuntimeException | Error e) {
                 start.reader().close();
                 throw e;
@@ -218,6 +208,9 @@ final class FollowerLink implements RdbSyncCommand.Sender {
                 return;
             }
             download.write(bytes);
+            if (download.acknowledgement() != null) {
+                capabilities.onAcknowledged();
+            }
             long now = System.nanoTime();
             advancedAt = bytes.hasRemaining() ? now : advancedAt;
             if (now - advancedAt > STALL_NANOS) {

@@ -97,11 +97,6 @@ final class RdbDownloadStream extends OutputStream implements ByteHandler {
         notifyAll();
     }
 
-    /** Whether the client has closed the connection. */
-    synchronized boolean hasClientLeft() {
-        return isClosed && abortReason == null;
-    }
-
     /** Whether the sending thread has waited that long for the client. Thread-safe. */
     synchronized boolean isStalledFor(Duration time) {
         return !isClosed && blockedSince != 0 && System.nanoTime() - blockedSince > time.toNanos();
