@@ -6,6 +6,7 @@ import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,9 @@ final class StreamEffects implements AutoCloseable {
         }
 
         boolean differsOnlyInIds(IdCommand other) {
-            return name.equals(other.name) && words.equals(other.words) && options.equals(other.options);
+            return name.equals(other.name)
+                    && Arrays.deepEquals(words.toArray(), other.words.toArray())
+                    && options.equals(other.options);
         }
     }
 
@@ -95,14 +98,14 @@ final class StreamEffects implements AutoCloseable {
                     entry.id(),
                     new IdCommand(
                             "XCLAIM",
-                            List.of(ByteBuffer.wrap(group), ByteBuffer.wrap(entry.consumer()), 0),
+                            List.of(group, entry.consumer(), 0),
                             List.of("TIME", entry.delivered(), "RETRYCOUNT", entry.deliveries(), "FORCE", "JUSTID")));
         }
     }
 
     void onAcknowledged(byte[] group, StreamId id) {
         if (effects != null) {
-            add(group, id, new IdCommand("XACK", List.of(ByteBuffer.wrap(group)), List.of()));
+            add(group, id, new IdCommand("XACK", List.of(group), List.of()));
         }
     }
 
@@ -139,8 +142,7 @@ final class StreamEffects implements AutoCloseable {
             describe(
                     command.name,
                     Stream.of(
-                                    command.words.stream()
-                                            .map(word -> word instanceof ByteBuffer name ? name.array() : word),
+                                    command.words.stream(),
                                     command.ids.stream().map(StreamId::toString),
                                     command.options.stream())
                             .flatMap(some -> some));
