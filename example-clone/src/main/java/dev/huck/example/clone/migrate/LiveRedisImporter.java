@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +38,9 @@ final class LiveRedisImporter {
     /** The streams that can't be continued. */
     private final Set<Integer> broken = new TreeSet<>();
 
+    private int attempts;
+    private long pauseSeconds;
+
     LiveRedisImporter(
             MigrationSource source,
             ExistingDataPolicy existingData,
@@ -55,43 +59,44 @@ final class LiveRedisImporter {
         source.compareWith(groups.get(0), printer);
         firstIdentities = source.identities();
         source.fence().problem().ifPresent(printer::warn);
-        Optional<FollowAttempt> attempt = prepare(0);
-        Duration pause = Duration.ZERO;
-        for (int number = 1; attempt.isPresent(); number++) {
-            FollowAttempt current = attempt.get();
-            try {
-                current.run();
-                if (!current.hasAllDumps()) {
-                    printer.warn("the import was ended before the new copy was complete");
-                    requireOldCopy(current);
-                }
-                break;
-            } catch (NewCopyException e) {
-                current.stop();
-                remember(current, e);
-                pause = current.timeWithAllDumps().compareTo(MAX_PAUSE) > 0 ? Duration.ZERO : pause;
-                pause = awaitNextAttempt(e, pause);
-            } catch (MigrationException e) {
-                throw hasBegun || current.mayHaveBegun() ? withLockedCluster(e) : e;
-            }
-            while (true) {
-                try {
-                    attempt = prepare(number);
-                    break;
-                } catch (MigrationException e) {
-                    if (e.exitCode != MigrationException.FAILED) {
-                        throw e;
-                    }
-                    pause = awaitNextAttempt(e, pause); // The source or the cluster may be restarting.
-                }
-            }
+        Optional<FollowAttempt> attempt = prepare();
+        while (attempt.isPresent() && !runToEnd(attempt.get())) {
+            attempt = prepareAgain();
         }
         printer.print("the cluster accepts writes now, and no longer follows " + source);
     }
 
-    private static void requireOldCopy(FollowAttempt attempt) {
-        if (!attempt.hadWholeCopy()) {
+    /** Returns true once the import has ended, and false if another attempt is due. */
+    private boolean runToEnd(FollowAttempt attempt) throws InterruptedException {
+        try {
+            attempt.run();
+        } catch (NewCopyException e) {
+            attempt.stop();
+            remember(attempt, e);
+            backOff(e);
+            return false;
+        } catch (MigrationException e) {
+            throw attempt.mayHaveBegun() ? withLockedCluster(e) : e;
+        }
+        if (!attempt.hasAllDumps() && !attempt.hadWholeCopy()) {
             throw new MigrationException("another client has sent IMPORT END before the copy was complete");
+        } else if (!attempt.hasAllDumps()) {
+            printer.warn("the import was ended before the new copy was complete");
+        }
+        return true;
+    }
+
+    /** Outlasts a restart of the source or of the cluster. */
+    private Optional<FollowAttempt> prepareAgain() throws InterruptedException {
+        while (true) {
+            try {
+                return prepare();
+            } catch (MigrationException e) {
+                if (e.exitCode != MigrationException.FAILED) {
+                    throw e;
+                }
+                backOff(e);
+            }
         }
     }
 
@@ -103,6 +108,7 @@ final class LiveRedisImporter {
     }
 
     private void remember(FollowAttempt failed, NewCopyException reason) {
+        pauseSeconds = failed.timeWithAllDumps().compareTo(MAX_PAUSE) > 0 ? 0 : pauseSeconds;
         hasBegun |= failed.mayHaveBegun();
         isReplacing &= !failed.hasAllDumps();
         broken.removeIf(failed::hasDump);
@@ -111,15 +117,15 @@ final class LiveRedisImporter {
         }
     }
 
-    /** Returns the next pause, which is twice as long, because each attempt may cost the source a dump. */
-    private Duration awaitNextAttempt(MigrationException reason, Duration pause) throws InterruptedException {
-        printer.print(reason.getMessage() + (pause.isZero() ? "" : ". Trying again in " + pause.toSeconds() + " s"));
-        Thread.sleep(pause.toMillis());
-        return Duration.ofSeconds(Math.min(MAX_PAUSE.toSeconds(), Math.max(1, 2 * pause.toSeconds())));
+    /** Doubles the pause each time, because each attempt may cost the source a dump. */
+    private void backOff(MigrationException reason) throws InterruptedException {
+        printer.print(reason.getMessage() + (pauseSeconds == 0 ? "" : ". Trying again in " + pauseSeconds + " s"));
+        TimeUnit.SECONDS.sleep(pauseSeconds);
+        pauseSeconds = Math.min(MAX_PAUSE.toSeconds(), Math.max(1, 2 * pauseSeconds));
     }
 
     /** Returns the next attempt; empty if the import has ended meanwhile. */
-    private Optional<FollowAttempt> prepare(int number) throws InterruptedException {
+    private Optional<FollowAttempt> prepare() throws InterruptedException {
         List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
         if (hasBegun && !statuses.get(0).isImporting()) {
             return Optional.empty();
@@ -141,7 +147,7 @@ final class LiveRedisImporter {
         } else if (isFresh && groups.size() > 1) {
             requireOneDatabase();
         }
-        FollowAttempt attempt = new FollowAttempt(source, groups, routing, commands, printer, number);
+        FollowAttempt attempt = new FollowAttempt(source, groups, routing, commands, printer, attempts++);
         if (isFresh) {
             attempt.beginWithFirstCommand(statuses, record, replaces);
         } else {

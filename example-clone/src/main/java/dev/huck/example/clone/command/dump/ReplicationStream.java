@@ -181,6 +181,12 @@ public final class ReplicationStream {
         }
     }
 
+    /** Records, after the stream's {@link #end}, that the data lacks writes of any age. A standby then keeps its copy. */
+    void onWritesLost() {
+        earlierIds =
+                earlierIds.stream().map(each -> new EarlierId(each.id(), 0)).toList();
+    }
+
     /** Returns the stream's length. The writes after its {@link #end} count as one byte, which no follower gets. */
     long offset() {
         ReplicationBacklog current = backlog;

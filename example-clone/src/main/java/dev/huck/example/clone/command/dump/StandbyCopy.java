@@ -238,6 +238,9 @@ public final class StandbyCopy {
 
     /** Forgets everything but the visible data, because the import has ended. */
     void reset() {
+        if (state == State.LOADING) {
+            stream.onWritesLost();
+        }
         discardHidden();
         droppedMillis = 0;
         source = "";
