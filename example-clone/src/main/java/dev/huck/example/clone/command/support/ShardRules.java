@@ -122,12 +122,11 @@ public final class ShardRules {
             throw new CommandException("ERR a script can't run '" + command.name() + "', which concerns all shards");
         }
         check(command);
+        boolean mayUseShard = declared.isEmpty() || scope == ScriptScope.SHARD;
         for (KeySpec keys : spec.keySpecs()) {
             for (int place : keys.access().contains("not_key") ? new int[0] : keys.places(command)) {
                 int slot = HashSlot.of(command.bytes(place));
-                if (declared.isEmpty() || scope == ScriptScope.SHARD
-                        ? !shard.has(slot)
-                        : slot != HashSlot.of(declared.get(0))) {
+                if (mayUseShard ? !shard.has(slot) : slot != HashSlot.of(declared.get(0))) {
                     throw new CommandException(
                             "ERR Script attempted to access a non local key in a cluster node: pass its keys"
                                     + " as KEYS, all with the same hash tag");
