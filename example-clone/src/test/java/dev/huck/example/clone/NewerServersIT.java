@@ -62,7 +62,7 @@ class NewerServersIT {
             BITOP DIFF diff k digested
             BITOP DIFF1 diff1 k digested
             BITOP ANDOR andor k digested bounded
-            BITOP ONE once k digested bounded
+            BITOP ONE single k digested bounded
             MSETEX 2 one 1 nx 2 NX EX 100000
             MSETEX 2 one 3 nx 4 XX KEEPTTL
             MSETEX 1 plain 5
