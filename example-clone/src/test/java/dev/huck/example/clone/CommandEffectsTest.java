@@ -186,4 +186,29 @@ class CommandEffectsTest {
         assertEquals("", effectsOf(() -> run(write)));
         assertEquals(List.of(built), gaps);
     }
+
+    /** The second length makes the omitted bytes a number that no single value has. */
+    @ParameterizedTest
+    @ValueSource(ints = {700_000, 499_997})
+    void valuesOfExpiringFieldsLeaveAGapOfTheirLengthUnderVersion5(int length) {
+        node.version(CommandVersionGate.NODE_LIMITS_VERSION);
+        node.send("HSET", "h", "a", new byte[HEAP / 40], "b", new byte[length], "c", new byte[length + 1]);
+        run("REPLICATION-PING");
+        List<Long> lengths = new ArrayList<>();
+        for (int heap : new int[] {0, HEAP}) {
+            node.send("config-set", ReplicatedSettings.HEAP_SIZE, heap).orThrow();
+            long before = offset();
+            run("HEXPIRE h 9 FIELDS 3 a b c");
+            lengths.add(offset() - before);
+        }
+        assertEquals(lengths.get(0), lengths.get(1));
+        assertEquals("HPEXPIREAT h ? FIELDS 3 a b c", effectsOf(() -> run("HEXPIRE h 9 FIELDS 3 a b c")));
+    }
+
+    private long offset() {
+        return ((Result.Array) node.line("REPLICATION STATUS"))
+                .elements()
+                .get(3)
+                .asLong();
+    }
 }

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.raft.api.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,9 @@ public final class HashEffects {
     private final List<byte[]> persisted = new ArrayList<>();
     private final List<byte[]> removed = new ArrayList<>();
     private long storedBytes;
+
+    /** The bytes by which {@code HSET} would be longer with the values that exceed {@link ReplicationEffects#maxValueBytes}. */
+    private long omittedBytes;
 
     private HashEffects(ReplicationEffects effects, byte[] key) {
         this.effects = effects;
@@ -65,9 +69,11 @@ public final class HashEffects {
     }
 
     private void store(byte[] field, byte[] value, long deadline) {
-        stored.add(field);
-        stored.add(value);
         storedBytes += (long) field.length + value.length;
+        boolean fits = storedBytes <= effects.maxValueBytes();
+        stored.add(field);
+        stored.add(fits ? value : new byte[0]);
+        omittedBytes += fits ? 0 : bytesBeyondEmpty(value.length);
         if (deadline != ExpiryIndex.NONE) {
             expire(field, deadline);
         }
@@ -77,7 +83,29 @@ public final class HashEffects {
         byDeadline.computeIfAbsent(deadline, none -> new ArrayList<>()).add(field);
     }
 
+    /** Returns how much longer an argument is in RESP than an empty one. */
+    private static long bytesBeyondEmpty(long length) {
+        return length + Long.toString(length).length() - 1;
+    }
+
+    /** Leaves a gap as long as the {@code HSET}, in which one imagined value stands for all omitted ones. */
+    private void skipStored() {
+        long length = omittedBytes;
+        while (bytesBeyondEmpty(length) > omittedBytes) {
+            length--;
+        }
+        // Just below a power of ten, no length is exact, and one byte remains.
+        stored.set(stored.size() - 1, new byte[(int) (omittedBytes - bytesBeyondEmpty(length))]);
+        stored.add(0, key);
+        effects.skip(Command.of("HSET", stored.toArray()), length);
+        stored.clear();
+        omittedBytes = 0;
+    }
+
     private void flush() {
+        if (omittedBytes > 0) {
+            skipStored();
+        }
         add("HSET", stored);
         byDeadline.forEach((deadline, fields) -> add("HPEXPIREAT", fields, deadline, "FIELDS", fields.size()));
         add("HPERSIST", persisted, "FIELDS", persisted.size());
