@@ -15,8 +15,6 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,13 +66,6 @@ class EffectSizeIT {
 
     private final CommandTable table = new CloneMachine().commands();
 
-    /** A line of the table. Its reason is empty unless the clone sends more than twice as many bytes. */
-    private record Write(String line, String reason) {
-        List<String> words() {
-            return List.of(line.split(" "));
-        }
-    }
-
     @Test
     void effectIsAtMostTwiceAsLongAsInRedisUnlessTheTableSaysWhy(@TempDir Path folder) throws Exception {
         RequiredPrograms.requireRedis88();
@@ -86,7 +77,7 @@ class EffectSizeIT {
                 FollowedServer theirs = new FollowedServer(redis.port());
                 FollowedServer ours = new FollowedServer(
                         HostPort.parse(cluster.node(0).address()).orElseThrow().port())) {
-            List<Write> writes = writes();
+            List<SampleWrite> writes = SampleWrite.all();
             String[] sizes = new String[writes.size()];
             boolean[] isLong = new boolean[writes.size()];
             Arrays.fill(sizes, "");
@@ -98,18 +89,19 @@ class EffectSizeIT {
                     Object[] words = arguments(writes.get(i), value, theirs);
                     long inClone = ours.measure(writes.get(i), words);
                     long inRedis = theirs.measure(writes.get(i), inTermsOfRedis(words));
-                    assertTrue(inRedis > 0, writes.get(i).line + " has no effect in Redis");
+                    assertTrue(inRedis > 0, writes.get(i).line() + " has no effect in Redis");
                     isLong[i] |= inClone > 2 * inRedis;
                     sizes[i] += "; " + inClone + " bytes, in Redis " + inRedis;
                 }
             }
             for (int i = 0; i < writes.size(); i++) {
-                if (isLong[i] == writes.get(i).reason.isEmpty()) {
-                    unexpected.add(
-                            (isLong[i] ? "needs a reason: " : "needs no reason: ") + writes.get(i).line + sizes[i]);
+                if (isLong[i] == writes.get(i).reason().isEmpty()) {
+                    unexpected.add((isLong[i] ? "needs a reason: " : "needs no reason: ")
+                            + writes.get(i).line()
+                            + sizes[i]);
                 }
                 if (Boolean.getBoolean("huck.effects.print")) {
-                    System.out.println(writes.get(i).line + sizes[i]);
+                    System.out.println(writes.get(i).line() + sizes[i]);
                 }
             }
         }
@@ -118,8 +110,8 @@ class EffectSizeIT {
 
     @Test
     void tableHasEveryWriteCommand() throws IOException {
-        List<String> listed = writes().stream()
-                .map(Write::words)
+        List<String> listed = SampleWrite.all().stream()
+                .map(SampleWrite::words)
                 .map(words -> Command.of(words.get(0), words.stream().skip(1).toArray()))
                 .map(command -> Objects.requireNonNull(table.spec(command)).name())
                 .toList();
@@ -133,18 +125,7 @@ class EffectSizeIT {
                         .toList());
     }
 
-    private static List<Write> writes() throws IOException {
-        try (InputStream in = Objects.requireNonNull(EffectSizeIT.class.getResourceAsStream("effect-sizes.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(line -> (line + "|").split("\\|", -1))
-                    .map(cells -> new Write(cells[0].strip(), cells[1].strip()))
-                    .toList();
-        }
-    }
-
-    private static Object[] arguments(Write write, String value, FollowedServer redis) throws IOException {
+    private static Object[] arguments(SampleWrite write, String value, FollowedServer redis) throws IOException {
         List<Object> words = new ArrayList<>();
         for (String word : write.words()) {
             words.add(
@@ -193,7 +174,7 @@ class EffectSizeIT {
         }
 
         /** Gives a write fresh copies of the keys that it names, and returns the length of its effects. */
-        long measure(Write write, Object[] words) throws IOException {
+        long measure(SampleWrite write, Object[] words) throws IOException {
             run("FLUSHDB");
             List<Object[]> copies = new ArrayList<>();
             write.words().forEach(word -> copies.add(new Object[] {"COPY", word, word, "DB", 0}));
