@@ -15,6 +15,7 @@ import dev.huck.harness.RequiredPrograms;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -219,8 +220,18 @@ class LiveRedisImportIT {
                             folder, Map.of("HUCK_JVM", "-XX:TieredStopAtLevel=1 -Dhuck.switch.seconds=0"), impatient)
                     .assertExits(1, "If it has stopped, its output says why");
             assertEquals("OK", ask(redis, "SET", "still", "writable"));
-            follow(redis, node).assertExits(3, "no longer has the writes");
-            assertEquals("2", node.ask("GET", "theirs"));
+            try (BackgroundProgram following = follow(redis, node)) {
+                following.awaitText("up to date");
+                assertEquals("writable", node.ask("GET", "still"));
+            }
+
+            try (ReferenceRedisServer empty = new ReferenceRedisServer(Files.createTempDirectory(folder, "redis"))) {
+                follow(empty, node).assertExits(3, "has restarted without its data");
+            }
+            ask(redis, "DEBUG", "CHANGE-REPL-ID");
+            ask(redis, "FLUSHALL");
+            follow(redis, node).assertExits(3, "has no keys");
+            assertEquals("writable", node.ask("GET", "still"));
         }
     }
 }

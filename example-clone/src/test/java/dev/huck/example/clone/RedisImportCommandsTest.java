@@ -21,9 +21,12 @@ class RedisImportCommandsTest {
         return words(node.ask(command(line)));
     }
 
-    private static byte[] encoded(String... lines) {
-        List<Command> commands =
-                Arrays.stream(lines).map(DumpPayloadSamples::command).toList();
+    static byte[] encoded(String... lines) {
+        return encoded(Arrays.stream(lines).map(DumpPayloadSamples::command).toArray(Command[]::new));
+    }
+
+    static byte[] encoded(Command... all) {
+        List<Command> commands = List.of(all);
         ByteBuffer bytes = ByteBuffer.allocate(
                 commands.stream().mapToInt(Command::encodedLength).sum());
         commands.forEach(command -> command.encode(bytes));
@@ -40,7 +43,7 @@ class RedisImportCommandsTest {
                 "IMPORT", "STEP", run, step, "after" + step, from, all.length, Arrays.copyOfRange(all, from, to))));
     }
 
-    private static void assertStartsWith(String expected, String reply) {
+    static void assertStartsWith(String expected, String reply) {
         assertTrue(reply.startsWith(expected), reply);
     }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -224,17 +225,22 @@ final class FollowAttempt {
         boolean wasUpToDate = false;
         while (true) {
             source.watch();
-            long[] goals = new long[readers.size()];
-            for (int master = 0; master < goals.length; master++) {
-                goals[master] = offsetOf(source.streams().get(master));
+            List<Optional<MigrationSource.StreamEnd>> goals = new ArrayList<>();
+            for (MigrationSource.SourceStream stream : source.streams()) {
+                goals.add(endOf(stream));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             boolean isKnown = hasAllDumps;
             long behind = 0;
-            for (int master = 0; master < goals.length; master++) {
-                RedisReplicationPosition reached = run.applied(master);
-                isKnown &= goals[master] >= 0;
-                behind += reached == null ? 0 : Math.max(0, goals[master] - reached.offset());
+            for (int stream = 0; stream < goals.size(); stream++) {
+                RedisReplicationPosition reached = run.applied(stream);
+                Optional<MigrationSource.StreamEnd> goal = goals.get(stream);
+                // The offsets of two different streams say nothing about each other.
+                if (reached != null && goal.isPresent() && goal.get().sharesHistoryWith(reached)) {
+                    behind += Math.max(0, goal.get().offset() - reached.offset());
+                } else {
+                    isKnown = false;
+                }
             }
             boolean isUpToDate = isKnown && behind == 0;
             if (isUpToDate && !wasUpToDate) {
@@ -249,15 +255,13 @@ final class FollowAttempt {
         }
     }
 
-    /**
-     * Returns the replication offset of a server, or -1 if the server does not answer. The {@link RedisReplicationReader} reports
-     * that failure.
-     */
-    private static long offsetOf(MigrationSource.SourceStream server) throws InterruptedException {
+    /** Returns nothing if the server does not answer. The {@link RedisReplicationReader} reports that failure. */
+    private static Optional<MigrationSource.StreamEnd> endOf(MigrationSource.SourceStream server)
+            throws InterruptedException {
         try {
-            return server.end().offset();
+            return Optional.of(server.end());
         } catch (MigrationException e) {
-            return -1;
+            return Optional.empty();
         }
     }
 }

@@ -17,7 +17,10 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +138,35 @@ class MigrationSwitchoverTest {
         }
     }
 
+    @Test
+    void fenceOfHuckIsSetVerifiedAndRemovedInEachShard() throws Exception {
+        Map<String, String> movedTo = new ConcurrentHashMap<>();
+        try (ServerSocket home = listen(command -> group("home", command, movedTo));
+                ServerSocket shard = listen(command -> group("shard", command, movedTo))) {
+            SourceFence fence = new HuckFence(Stream.of(home, shard)
+                    .map(socket -> new MigrationTargetClient(List.of(at(socket)), line -> {}))
+                    .toList());
+            fence.set("new");
+            assertEquals(Map.of("home", "new", "shard", "new"), movedTo);
+            assertTrue(fence.remove());
+            assertEquals(Map.of(), movedTo);
+            assertThrows(MigrationException.class, () -> fence.set("ignored"));
+        }
+    }
+
+    /** Answers as a group that passes no command on, and that forgets the fence to the place {@code ignored}. */
+    private static String group(String name, String command, Map<String, String> movedTo) {
+        if (command.equals("REPLICATION FENCE new")) {
+            movedTo.put(name, "new");
+        } else if (command.equals("REPLICATION UNFENCE")) {
+            movedTo.remove(name);
+        } else if (command.equals("REPLICATION STATUS")) {
+            return "*10\r\n+id\r\n+\r\n+offset\r\n:0\r\n+earlier-ids\r\n*0\r\n+moved-to\r\n+%s\r\n+is-standby\r\n:0"
+                    .formatted(movedTo.getOrDefault(name, ""));
+        }
+        return OK;
+    }
+
     private void assertFailsWith(String text) {
         boolean wasOpened = isOpened;
         String message = assertThrows(MigrationException.class, this::run).getMessage();
@@ -191,25 +223,38 @@ class MigrationSwitchoverTest {
         return OK;
     }
 
-    private static ServerEndpoint at(ServerSocket socket) {
+    static ServerEndpoint at(ServerSocket socket) {
         return new ServerEndpoint(socket.getInetAddress().getHostAddress(), socket.getLocalPort(), null, null, null);
     }
 
-    /** Starts a mock server that serves one connection at a time. A null reply closes the connection. */
-    private static ServerSocket listen(UnaryOperator<String> replies) throws IOException {
+    /** Starts a mock server with a thread for each connection. A null reply closes the connection. */
+    static ServerSocket listen(UnaryOperator<String> replies) throws IOException {
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        Thread thread = new Thread(() -> {
+        startDaemon(() -> {
             while (!server.isClosed()) {
-                try (Socket client = server.accept()) {
-                    serve(client, replies);
+                try {
+                    Socket client = server.accept();
+                    startDaemon(() -> serveAndClose(client, replies));
                 } catch (IOException e) {
                     // The test has closed the server socket.
                 }
             }
         });
+        return server;
+    }
+
+    private static void startDaemon(Runnable work) {
+        Thread thread = new Thread(work);
         thread.setDaemon(true);
         thread.start();
-        return server;
+    }
+
+    private static void serveAndClose(Socket client, UnaryOperator<String> replies) {
+        try (client) {
+            serve(client, replies);
+        } catch (IOException e) {
+            // The client has left.
+        }
     }
 
     private static void serve(Socket client, UnaryOperator<String> replies) throws IOException {
