@@ -253,7 +253,11 @@ class ShardedMigrationIT {
         try (BackgroundProgram following = run("follow", redis.port(), "--replace")) {
             following.awaitText("up to date");
             ask(redis, "FLUSHALL");
-            ask(redis, "FUNCTION", "LOAD", RedisTestData.LIBRARY);
+            ask(
+                    redis,
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=lib\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}");
             ask(redis, "EVAL", "redis.call('MSET', 'b', 3, 'c', 4, 'd', 5) redis.call('DEL', 'c', 'e')", 0);
             assertEquals("1", ask(redis, "WAIT", 1, ClusterProcesses.TIMEOUT.toMillis()));
             assertEquals(List.of("3", "5"), node.ask("MGET", "b", "d"));

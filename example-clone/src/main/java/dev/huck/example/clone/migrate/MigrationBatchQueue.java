@@ -6,7 +6,7 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class MigrationBatchQueue {
     private final StreamRouting routing;
     private final int group;
     /** The position of each source whose dump is complete, after the last queued command. */
-    private final SortedMap<Integer, RedisReplicationPosition> positions = new TreeMap<>();
+    private final NavigableMap<Integer, RedisReplicationPosition> positions = new TreeMap<>();
 
     private long queuedBytes;
 
