@@ -9,6 +9,7 @@ import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,13 @@ class CommandEffectsTest {
         }
     }
 
+    private static byte[] joined(List<ByteBuffer> pieces) {
+        ByteBuffer all = ByteBuffer.allocate(
+                pieces.stream().mapToInt(ByteBuffer::remaining).sum());
+        pieces.forEach(piece -> all.put(piece.duplicate()));
+        return all.array();
+    }
+
     /** Returns the effects of a write, with a question mark for each time, payload and long word. */
     private String effectsOf(Runnable write) {
         effects.clear();
@@ -45,6 +53,12 @@ class CommandEffectsTest {
             @Override
             public void add(int database, Command command) {
                 effects.add(command);
+            }
+
+            @Override
+            public void add(int database, String name, List<List<ByteBuffer>> arguments) {
+                effects.add(Command.of(
+                        name, arguments.stream().map(CommandEffectsTest::joined).toArray()));
             }
 
             @Override
@@ -154,10 +168,15 @@ class CommandEffectsTest {
     void longValueOfACommandIsPassedOnWithoutALimit() {
         node.send("config-set", ReplicatedSettings.HEAP_SIZE, HEAP).orThrow();
         byte[] value = new byte[HEAP / 16];
-        assertEquals("SET k ? EX 9; PEXPIREAT k ?", effectsOf(() -> node.send("SET", "k", value, "EX", 9)));
+        assertEquals("SET k ?; PEXPIREAT k ?", effectsOf(() -> node.send("SET", "k", value, "EX", 9)));
         byte[] payload = ((Result.Bulk) node.line("DUMP k")).bytes();
-        assertEquals("RESTORE d 9000 ?; PEXPIREAT d ?", effectsOf(() -> node.send("RESTORE", "d", 9_000, payload)));
+        assertEquals("RESTORE d ? ? REPLACE ABSTTL", effectsOf(() -> node.send("RESTORE", "d", 9_000, payload)));
         assertEquals("DEL k", effectsOf(() -> node.send("SET", "k", value, "PXAT", 1)));
+        assertEquals("SET k ?", effectsOf(() -> node.send("SET", "k", value, "IFNE", "other")));
+        assertEquals("SET a ?; SET b 1", effectsOf(() -> node.send("MSETEX", 2, "a", value, "b", 1, "KEEPTTL")));
+        assertEquals(
+                "HSET h f ?; HPEXPIREAT h ? FIELDS 1 f",
+                effectsOf(() -> node.send("HSETEX", "h", "EX", 9, "FIELDS", 1, "f", value)));
         assertEquals(List.of(), gaps);
     }
 

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -71,18 +72,25 @@ public final class DumpPayload {
     }
 
     /** Whether Redis 7.0 accepts the version of an intact payload. */
-    public static boolean hasVersionOfRedis70(ByteBuffer payload) {
+    private static boolean hasVersionOfRedis70(ByteBuffer payload) {
         return Short.toUnsignedInt(Short.reverseBytes(payload.getShort(payload.limit() - FOOTER)))
                 <= RdbFormat.REDIS_7_0.version();
     }
 
-    /** Copies an intact payload that {@link #hasTypeOfRedis70}, and gives the copy the version of Redis 7.0. */
-    public static byte[] withVersionOfRedis70(ByteBuffer payload) {
-        ByteBuffer copy = ByteBuffer.allocate(payload.limit()).order(ByteOrder.LITTLE_ENDIAN);
-        copy.put(payload.slice(0, payload.limit() - FOOTER)).putShort((short) RdbFormat.REDIS_7_0.version());
+    /** Returns the pieces of an intact payload that {@link #hasTypeOfRedis70}, with the version of Redis 7.0. The content is not copied. */
+    public static List<ByteBuffer> withVersionOfRedis70(ByteBuffer payload) {
+        if (hasVersionOfRedis70(payload)) {
+            return List.of(payload);
+        }
+        ByteBuffer content = payload.slice(0, payload.limit() - FOOTER);
         Crc64 checksum = new Crc64();
-        checksum.add(copy.array(), 0, copy.position());
-        return copy.putLong(checksum.sum()).array();
+        for (int i = 0; i < content.limit(); i++) {
+            checksum.add(content.get(i));
+        }
+        ByteBuffer footer = ByteBuffer.allocate(FOOTER).order(ByteOrder.LITTLE_ENDIAN);
+        footer.putShort((short) RdbFormat.REDIS_7_0.version());
+        checksum.add(footer.array(), 0, footer.position());
+        return List.of(content, footer.putLong(checksum.sum()).flip());
     }
 
     /** Builds the payload of a stream, or of a piece of one. */

@@ -2,6 +2,7 @@ package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.ReadableBTree;
 import dev.huck.raft.api.Command;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +39,8 @@ public final class HashEffects {
             long deadline = hash.deadline(field);
             if (value == null) {
                 changes.removed.add(field);
+            } else if (!sendsEveryValue && hash.hasNewValue(field) && value.length > BATCH_BYTES) {
+                changes.storeLong(field, value, deadline);
             } else if (sendsEveryValue || hash.hasNewValue(field)) {
                 changes.store(field, value, deadline);
             } else if (deadline == ExpiryIndex.NONE) {
@@ -74,6 +77,17 @@ public final class HashEffects {
         stored.add(field);
         stored.add(fits ? value : new byte[0]);
         omittedBytes += fits ? 0 : bytesBeyondEmpty(value.length);
+        if (deadline != ExpiryIndex.NONE) {
+            expire(field, deadline);
+        }
+    }
+
+    private void storeLong(byte[] field, byte[] value, long deadline) {
+        effects.addUncopied(
+                "HSET",
+                Stream.of(key, field, value)
+                        .map(word -> List.of(ByteBuffer.wrap(word)))
+                        .toList());
         if (deadline != ExpiryIndex.NONE) {
             expire(field, deadline);
         }

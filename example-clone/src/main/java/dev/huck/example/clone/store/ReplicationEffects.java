@@ -3,6 +3,7 @@ package dev.huck.example.clone.store;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ public final class ReplicationEffects {
     /** Takes each effect at once, so that the effects of a long transaction or script do not pile up. */
     public interface Sink {
         void add(int database, Command command);
+
+        /** See {@link ReplicationEffects#addUncopied}. */
+        void add(int database, String name, List<List<ByteBuffer>> arguments);
 
         /** See {@link ReplicationEffects#skip}. */
         void skip(int database, Command withEmptyValue, long valueBytes);
@@ -64,6 +68,17 @@ public final class ReplicationEffects {
     public void add(Command command) {
         if (sink != null) {
             sink.add(database.selected(), command);
+        }
+    }
+
+    /**
+     * Adds a command with long arguments, which are in memory already and are not copied.
+     *
+     * @param arguments the pieces of each argument, whose bytes must not change until the write ends
+     */
+    public void addUncopied(String name, List<List<ByteBuffer>> arguments) {
+        if (sink != null) {
+            sink.add(database.selected(), name, arguments);
         }
     }
 

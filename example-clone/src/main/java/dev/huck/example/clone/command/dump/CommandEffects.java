@@ -13,6 +13,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.stream.Stream;
  */
 public final class CommandEffects {
     private static final int MAX_COPIED_BYTES = 64 << 10;
-    private static final List<String> COMPARISONS = List.of("ifeq", "ifne", "ifdeq", "ifdne");
 
     private final Database database;
     private final ReplicationEffects effects;
@@ -97,7 +97,8 @@ public final class CommandEffects {
             case "zadd", "zincrby", "geoadd" ->
                 effects.add(CommandVersionGate.isBeforeRedis8(context) ? command : withDecimalNumbers(command));
             case "restore" -> addRestore(command, keys);
-            case "msetex", "incrbyfloat", "increx", "delex", "delifeq", "xadd", "xtrim" ->
+            case "msetex" -> addSets(context, command, keys);
+            case "incrbyfloat", "increx", "delex", "delifeq", "xadd", "xtrim" ->
                 valuesOf(context).add(keys);
             case "expire", "pexpire", "expireat", "pexpireat", "getex" -> addDeadline(keys.get(0));
             case "blpop", "brpop", "bzpopmin", "bzpopmax" ->
@@ -142,22 +143,36 @@ public final class CommandEffects {
         return Command.of(command.name(), words);
     }
 
-    /** A long value is not copied: the follower gets the client's command, and then the absolute time. */
+    /** A long value is taken from the client's command, because reading it from the key would copy it. */
     private void addSet(Command set, List<ChangedKey> keys) {
         if (set.count() == 2) {
             effects.add(set);
-        } else if (set.encodedLength() > MAX_COPIED_BYTES && !hasComparison(set) && !isDeleted(keys.get(0))) {
-            effects.add(set);
-            addDeadline(keys.get(0));
+        } else if (set.encodedLength() > MAX_COPIED_BYTES) {
+            addLongString(keys.get(0), set.buffer(set.name().equals("set") ? 1 : 2));
         } else {
             values.add(keys);
         }
     }
 
-    private static boolean hasComparison(Command set) {
-        return set.name().equals("set")
-                && IntStream.range(2, set.count())
-                        .anyMatch(at -> COMPARISONS.stream().anyMatch(option -> set.is(at, option)));
+    private void addSets(WriteContext context, Command msetex, List<ChangedKey> keys) {
+        if (msetex.encodedLength() <= MAX_COPIED_BYTES || CommandVersionGate.isBeforeRedis8(context)) {
+            valuesOf(context).add(keys);
+            return;
+        }
+        for (int at = 1; at < 2 * msetex.integer(0); at += 2) {
+            addLongString(new ChangedKey(database.selected(), msetex.bytes(at)), msetex.buffer(at + 1));
+        }
+    }
+
+    private void addLongString(ChangedKey key, ByteBuffer value) {
+        if (isDeleted(key)) {
+            effects.add("DEL", (Object) key.key());
+            return;
+        }
+        effects.addUncopied("SET", List.of(List.of(ByteBuffer.wrap(key.key())), List.of(value)));
+        if (deadline(key) != ExpiryIndex.NONE) {
+            addDeadline(key);
+        }
     }
 
     /** Passes on the client's payload, which is often compressed, if its type is one of Redis 7.0. */
@@ -165,15 +180,20 @@ public final class CommandEffects {
         ByteBuffer payload = restore.buffer(2);
         if (isDeleted(keys.get(0)) || !DumpPayload.hasTypeOfRedis70(payload)) {
             values.add(keys);
-        } else if (DumpPayload.hasVersionOfRedis70(payload) && payload.remaining() > MAX_COPIED_BYTES) {
-            effects.add(restore);
-            addDeadline(keys.get(0));
-        } else if (payload.remaining() <= effects.maxValueBytes()) {
-            effects.add(ValueEffects.restore(
-                    restore.bytes(0), deadline(keys.get(0)), DumpPayload.withVersionOfRedis70(payload)));
-        } else {
-            effects.abandon();
+            return;
         }
+        effects.addUncopied(
+                "RESTORE",
+                List.of(
+                        List.of(restore.buffer(0)),
+                        word(Math.max(0, deadline(keys.get(0)))),
+                        DumpPayload.withVersionOfRedis70(payload),
+                        word("REPLACE"),
+                        word("ABSTTL")));
+    }
+
+    private static List<ByteBuffer> word(Object text) {
+        return List.of(StandardCharsets.US_ASCII.encode(text.toString()));
     }
 
     private void addDeadline(ChangedKey changed) {

@@ -4,6 +4,7 @@ import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.Command;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ final class EffectEncoder implements ReplicationEffects.Sink {
     /** The first effect of a write waits, because only a second one shows that the write needs a transaction. */
     private @Nullable Effect first;
 
-    private record Effect(int database, Command command, long skippedBytes) {}
+    /** @param uncopied further arguments of the command, each in pieces */
+    private record Effect(int database, Command command, List<List<ByteBuffer>> uncopied, long skippedBytes) {}
 
     /** @param gaps takes the number of bytes that are left out after the output so far */
     EffectEncoder(Consumer<ByteBuffer> output, LongConsumer gaps) {
@@ -48,14 +50,22 @@ final class EffectEncoder implements ReplicationEffects.Sink {
 
     @Override
     public void add(int database, Command command) {
-        add(new Effect(database, command, NOT_SKIPPED));
+        add(new Effect(database, command, List.of(), NOT_SKIPPED));
+    }
+
+    @Override
+    public void add(int database, String name, List<List<ByteBuffer>> arguments) {
+        add(new Effect(database, Command.of(name), arguments, NOT_SKIPPED));
     }
 
     @Override
     public void skip(int database, Command withEmptyValue, long valueBytes) {
         // The value's length is written in place of the digit 0.
         add(new Effect(
-                database, withEmptyValue, valueBytes + Long.toString(valueBytes).length() - 1));
+                database,
+                withEmptyValue,
+                List.of(),
+                valueBytes + Long.toString(valueBytes).length() - 1));
     }
 
     private void add(Effect effect) {
@@ -92,7 +102,7 @@ final class EffectEncoder implements ReplicationEffects.Sink {
 
     private void write(Effect effect) {
         select(effect.database());
-        write(effect.command());
+        write(effect.command(), effect.uncopied());
         if (effect.skippedBytes() != NOT_SKIPPED) {
             flush();
             gaps.accept(effect.skippedBytes());
@@ -107,22 +117,40 @@ final class EffectEncoder implements ReplicationEffects.Sink {
     }
 
     private void write(Command command) {
-        writeHeader('*', command.count() + 1);
+        write(command, List.of());
+    }
+
+    private void write(Command command, List<List<ByteBuffer>> uncopied) {
+        writeHeader('*', command.count() + uncopied.size() + 1);
         writeBulk(ByteBuffer.wrap(command.name().getBytes(StandardCharsets.ISO_8859_1)));
         for (int i = 0; i < command.count(); i++) {
             writeBulk(command.buffer(i));
+        }
+        for (int i = 0; i < uncopied.size(); i++) {
+            List<ByteBuffer> pieces = uncopied.get(i);
+            writeHeader('$', pieces.stream().mapToInt(ByteBuffer::remaining).sum());
+            pieces.forEach(piece -> writeBytes(piece.duplicate()));
+            writeLineBreak();
         }
     }
 
     private void writeBulk(ByteBuffer bytes) {
         writeHeader('$', bytes.remaining());
+        writeBytes(bytes);
+        writeLineBreak();
+    }
+
+    private void writeLineBreak() {
+        buffer.put((byte) '\r').put((byte) '\n');
+    }
+
+    private void writeBytes(ByteBuffer bytes) {
         if (bytes.remaining() + FRAMING_BYTES > buffer.remaining()) {
             flush();
             output.accept(bytes);
         } else {
             buffer.put(bytes);
         }
-        buffer.put((byte) '\r').put((byte) '\n');
     }
 
     private void writeHeader(char type, int number) {
@@ -137,7 +165,7 @@ final class EffectEncoder implements ReplicationEffects.Sink {
         for (; unit > 0; unit /= 10) {
             buffer.put((byte) ('0' + number / unit % 10));
         }
-        buffer.put((byte) '\r').put((byte) '\n');
+        writeLineBreak();
     }
 
     private void flush() {

@@ -96,7 +96,7 @@ final class ValueEffects {
         }
     }
 
-    static Command restore(byte[] key, long deadline, byte[] payload) {
+    private static Command restore(byte[] key, long deadline, byte[] payload) {
         return Command.of("RESTORE", key, Math.max(0, deadline), payload, "REPLACE", "ABSTTL");
     }
 }
