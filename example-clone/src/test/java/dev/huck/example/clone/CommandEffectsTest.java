@@ -104,7 +104,7 @@ class CommandEffectsTest {
                     GEOADD g 1 1 a                   | GEORADIUS g 1 1 9 km STOREDIST d      | RESTORE d 0 ? REPLACE ABSTTL
                     GEOADD g 1 1 a                   | GEORADIUS g 1 1 9 km COUNT 1 ANY STORE d | RESTORE d 0 ? REPLACE ABSTTL
                     HSET h f v                       | HEXPIRE h 9 FIELDS 1 f                | HPEXPIREAT h ? FIELDS 1 f
-                    HSETEX h EX 9 FIELDS 1 f v       | HPERSIST h FIELDS 1 f                 | HPERSIST h FIELDS 1 f
+                    HSETEX h EX 9 FIELDS 1 f v       | HPERSIST h FIELDS 1 f                 | HPEXPIREAT h ? FIELDS 1 f; HPERSIST h FIELDS 1 f
                     HSETEX h EX 9 FIELDS 1 f 1       | HINCRBY h f 1                         | HSET h f 2; HPEXPIREAT h ? FIELDS 1 f
                     MSET a 1 b 2                     | BITOP DIFF1 d a b                     | BITOP OR d a b; BITOP XOR d d a
                     MSET a 1 b 3                     | BITOP DIFF1 a a b                     | SET a ?

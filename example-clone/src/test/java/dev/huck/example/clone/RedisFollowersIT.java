@@ -122,6 +122,26 @@ class RedisFollowersIT {
     }
 
     @Test
+    void lateReplicaKeepsFieldsWhoseTtlWasRemovedOrExtended() throws Exception {
+        RequiredPrograms.requireRedis88();
+        int port = port(start(1, Redirect.MOVED), 0);
+        ReferenceRedisServer redis = follow("redis-server", port);
+        // The replica gets the transaction after the first deadline has passed, because the script takes longer.
+        send(
+                port,
+                "MULTI",
+                "HSETEX hash PX 1 FIELDS 3 a 1 b 2 c 3",
+                "HPERSIST hash FIELDS 1 a",
+                "HEXPIRE hash 1000 FIELDS 1 b",
+                "HGETEX hash PERSIST FIELDS 1 c",
+                "EVAL return(#string.rep('x',3e6):gsub('x','y')) 0",
+                "SET end 1",
+                "EXEC");
+        awaitReply(redis, "GET end", "[1]");
+        assertEquals("[[1, 2, 3]]", send(redis.port(), "HMGET hash a b c"));
+    }
+
+    @Test
     void redis70NeverSkipsACommandThatItLacks() throws Exception {
         String program = RequiredPrograms.requireRedis70();
         int port = port(start(1, Redirect.MOVED), 0);

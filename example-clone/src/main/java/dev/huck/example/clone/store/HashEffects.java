@@ -15,6 +15,9 @@ public final class HashEffects {
     /** A whole hash is sent in commands of about this size. */
     private static final int BATCH_BYTES = 64 << 10;
 
+    /** In the year 2286. */
+    private static final long DISTANT_DEADLINE = 9_999_999_999_999L;
+
     private final ReplicationEffects effects;
     private final byte[] key;
     private final List<byte[]> stored = new ArrayList<>();
@@ -44,6 +47,8 @@ public final class HashEffects {
             } else if (sendsEveryValue || hash.hasNewValue(field)) {
                 changes.store(field, value, deadline);
             } else if (deadline == ExpiryIndex.NONE) {
+                // Redis ignores HPERSIST for a field that has expired by its own clock, but accepts a later deadline.
+                changes.expire(field, DISTANT_DEADLINE);
                 changes.persisted.add(field);
             } else {
                 changes.expire(field, deadline);
