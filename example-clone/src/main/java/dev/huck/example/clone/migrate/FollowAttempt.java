@@ -40,6 +40,7 @@ final class FollowAttempt {
     private boolean hasRedis8;
     private boolean hadWholeCopy;
     private volatile boolean hasAllDumps;
+    private final long createdAt = System.nanoTime();
     private volatile long allDumpsAt;
 
     /** @param number the number of earlier attempts, so that each one asks another node first */
@@ -144,6 +145,11 @@ final class FollowAttempt {
 
     boolean hasAllDumps() {
         return hasAllDumps;
+    }
+
+    /** Returns how long the dumps have taken; zero until all have arrived. */
+    Duration timeOfDumps() {
+        return hasAllDumps ? Duration.ofNanos(allDumpsAt - createdAt) : Duration.ZERO;
     }
 
     Duration timeWithAllDumps() {

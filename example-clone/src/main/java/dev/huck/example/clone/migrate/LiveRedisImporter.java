@@ -109,6 +109,10 @@ final class LiveRedisImporter {
 
     private void remember(FollowAttempt failed, NewCopyException reason) {
         pauseSeconds = failed.timeWithAllDumps().compareTo(MAX_PAUSE) > 0 ? 0 : pauseSeconds;
+        if (failed.hasAllDumps()) {
+            // Copies succeed, so the pause only has to keep the source from sending dumps most of the time.
+            pauseSeconds = Math.min(pauseSeconds, 1 + failed.timeOfDumps().toSeconds());
+        }
         hasBegun |= failed.mayHaveBegun();
         isReplacing &= !failed.hasAllDumps();
         broken.removeIf(failed::hasDump);
