@@ -1,12 +1,16 @@
 package dev.huck.example.clone;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.command.script.ReplicatedScriptCache;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +105,18 @@ class ReadOnlyModeTest {
         assertEquals(List.of(), node.published());
         assertEquals(1, node.send("EVAL", "#!lua flags=no-writes\nreturn 1", 0).asLong());
         assertStartsWith("READONLY", ask(Command.of("EVAL", "return redis.call('set', 'key', 1)", 0)));
+    }
+
+    /** Only the client's node runs that check, and the order of use decides which script all nodes forget next. */
+    @Test
+    void checkOfAQueuedScriptLeavesTheOrderOfTheCachedScripts() throws IOException {
+        node.send("EVAL", "return 1", 0).orThrow();
+        node.send("EVAL", "return 2", 0).orThrow();
+        operator(FENCE);
+        byte[] before = node.snapshot();
+        ask("MULTI");
+        assertEquals("QUEUED", ask("EVALSHA " + ReplicatedScriptCache.name("return 1".getBytes(US_ASCII)) + " 0"));
+        assertArrayEquals(before, node.snapshot());
     }
 
     @Test

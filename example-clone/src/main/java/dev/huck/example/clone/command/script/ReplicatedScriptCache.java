@@ -59,11 +59,24 @@ public final class ReplicatedScriptCache {
         }
     }
 
+    /** Only for a log entry, because it makes the script the most recently used one. */
     @Nullable
     Script find(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         Script script = loaded.get(lower);
         return script == null ? evaluated.get(lower) : script;
+    }
+
+    /** Like {@link #find}, but changes nothing, so a read may call it. */
+    @Nullable
+    Script peek(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return evaluated.containsKey(lower)
+                ? evaluated.values().stream()
+                        .filter(script -> script.name().equals(lower))
+                        .findAny()
+                        .orElse(null)
+                : loaded.get(lower);
     }
 
     void load(Script script) {

@@ -314,7 +314,7 @@ public final class ScriptCommands {
             Function function = library == null ? null : library.function(eval.string(0));
             return function == null ? null : function.flags();
         }
-        Script script = target == FirstArgument.SHA1 ? cache.find(eval.string(0)) : cache.named(eval.bytes(0));
+        Script script = target == FirstArgument.SHA1 ? cache.peek(eval.string(0)) : cache.named(eval.bytes(0));
         return script != null && ScriptShebang.isPresentIn(script.source())
                 ? ScriptShebang.of(script.source()).flags()
                 : null;
