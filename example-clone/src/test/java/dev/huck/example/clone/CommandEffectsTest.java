@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,10 +10,12 @@ import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicationEffects;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -222,6 +225,44 @@ class CommandEffectsTest {
         }
         assertEquals(lengths.get(0), lengths.get(1));
         assertEquals("HPEXPIREAT h ? FIELDS 3 a b c", effectsOf(() -> run("HEXPIRE h 9 FIELDS 3 a b c")));
+    }
+
+    /** A write may leave the data above {@code maxmemory}, and the next entry then evicts keys before it runs. */
+    @ParameterizedTest
+    @CsvSource({
+        "5, 1, REPLICATION-PING, ping del",
+        "5, 3, REPLICATION-PING, ping multi del del del exec",
+        "6, 3, REPLICATION-GETACK, replconf multi del del del exec"
+    })
+    void keysThatAFollowersOwnEntryEvictsAreDeletedAtTheFollower(int version, int keys, String write, String expected)
+            throws IOException {
+        node.version(version);
+        run("REPLICATION-PING");
+        IntStream.range(0, keys).forEach(i -> run("SET key" + i + " value"));
+        run("config-set maxmemory 1 maxmemory-policy allkeys-random");
+        node.advanceClock(1_000);
+        assertEquals(expected, namesAddedToStream(write));
+    }
+
+    @Test
+    void pingWithinATransactionKeepsTheOtherEffects() throws IOException {
+        run("REPLICATION-PING");
+        node.advanceClock(1_000);
+        assertEquals("multi set ping set exec", namesAddedToStream("MULTI; SET a 1; REPLICATION-PING; SET b 1; EXEC"));
+    }
+
+    /** Runs commands, and returns the names of the commands that they add to the backlog in a snapshot. */
+    private String namesAddedToStream(String lines) throws IOException {
+        Pattern command = Pattern.compile("\\*\\d+\r\n\\$\\d+\r\n(\\w+)\r\n");
+        long before = command.matcher(new String(node.snapshot(), ISO_8859_1))
+                .results()
+                .count();
+        run(lines);
+        return command.matcher(new String(node.snapshot(), ISO_8859_1))
+                .results()
+                .skip(before)
+                .map(match -> match.group(1))
+                .collect(Collectors.joining(" "));
     }
 
     private long offset() {

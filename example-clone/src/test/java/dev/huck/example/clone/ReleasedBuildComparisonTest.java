@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestFactory;
 class ReleasedBuildComparisonTest {
     private static final int REQUESTS = 2_000;
     private static final int SNAPSHOT_INTERVAL = 100;
+    private static final int PING_INTERVAL = 10;
 
     @TestFactory
     @Tag("ci")
@@ -125,11 +126,13 @@ class ReleasedBuildComparisonTest {
         LoggedRequestGenerator requests = new LoggedRequestGenerator(random);
         List<LogEntry> log = new ArrayList<>();
         long nanos = informed.clock() * 1_000_000;
-        if (version >= CommandVersionGate.NODE_LIMITS_VERSION && random.nextInt(4) > 0) {
-            // The snapshots then contain the replication stream.
-            log.add(new LogEntry(1, ++nanos, LogReplayer.encode(Command.of("replication-ping")), true));
-        }
+        boolean isFollowed = version >= CommandVersionGate.NODE_LIMITS_VERSION && random.nextInt(4) > 0;
         for (int i = 0; i < REQUESTS; i++) {
+            if (isFollowed && i % PING_INTERVAL == 0) {
+                // The snapshots then contain the replication stream.
+                byte[] ping = LogReplayer.encode(Command.of("replication-ping"));
+                log.add(new LogEntry(log.size() + 1, ++nanos, ping, true));
+            }
             nanos += random.nextInt(20_000_000);
             SynchronousTestNode node = random.nextInt(4) == 0 ? informed : justStarted;
             int logged = node.log().size();

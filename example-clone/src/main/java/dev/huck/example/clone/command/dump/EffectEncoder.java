@@ -26,6 +26,7 @@ final class EffectEncoder implements ReplicationEffects.Sink {
     private final Consumer<ByteBuffer> output;
     private final LongConsumer gaps;
 
+    private boolean isInWrite;
     private boolean isAtomic;
     private long effects;
     private int selected;
@@ -44,8 +45,13 @@ final class EffectEncoder implements ReplicationEffects.Sink {
 
     /** @param atomic whether a follower must apply the effects until {@link #end} as a whole */
     void begin(boolean atomic) {
+        isInWrite = true;
         isAtomic = atomic;
         effects = 0;
+    }
+
+    boolean isInWrite() {
+        return isInWrite;
     }
 
     @Override
@@ -81,6 +87,7 @@ final class EffectEncoder implements ReplicationEffects.Sink {
 
     /** Returns whether the write had any effect. */
     boolean end() {
+        isInWrite = false;
         if (effects == 0) {
             return false;
         }

@@ -66,6 +66,9 @@ public final class ReplicationStream {
         return (context, command, reply) -> {
             if (backlog == null || database.effects().isRecording()) {
                 handler.run(context, command, reply);
+            } else if (command.name().equals(ReplicationCommands.PING)
+                    || command.name().equals(ReplicationCommands.GETACK)) {
+                recordAfterwards(context, () -> handler.run(context, command, reply));
             } else {
                 record(context, true, () -> handler.run(context, command, reply));
             }
@@ -99,6 +102,17 @@ public final class ReplicationStream {
             throw e;
         }
         publish(context);
+    }
+
+    /** Runs a write that adds a command of its own to the stream. The deletions of a batch of evicted keys follow that command. */
+    private void recordAfterwards(WriteContext context, Change change) throws IOException {
+        DeferredEffects deletions = new DeferredEffects();
+        database.effects().begin(deletions);
+        try {
+            change.apply();
+        } finally {
+            record(context, true, () -> deletions.sendTo(encoder));
+        }
     }
 
     private void publish(WriteContext context) {
@@ -164,6 +178,10 @@ public final class ReplicationStream {
     }
 
     private void write(WriteContext context, Command command) {
+        if (encoder.isInWrite()) { // A client has queued the internal command in a transaction.
+            encoder.add(0, command);
+            return;
+        }
         encoder.begin(false);
         encoder.add(0, command);
         publish(context);
