@@ -160,8 +160,50 @@ class StandbyIT {
         assertEquals("[v, OK]", ask(standby, "GET k", "RAFT READY"));
 
         beginNewCopy(standby);
-        run(standby, "promote").assertExits(0, "discarded the new copy");
-        assertEquals("[v, null, OK]", ask(standby, "GET k", "GET partial", "SET k w"));
+        BackgroundProgram promote = run(standby, "promote");
+        Await.until("promote to notice the steps of the copy", () -> {
+            standby.send("IMPORT", "STEP", "killed", status(standby).get(3).asLong() + 1, "", 0, 0, "");
+            return !promote.output().isEmpty();
+        });
+        promote.assertExits(1, "a new copy is still arriving");
+
+        ask(standby, "REPLICATION FENCE elsewhere");
+        String output = run(standby, "promote").assertExits(0, "discarded the new copy");
+        assertTrue(output.contains("REPLICATION UNFENCE"), output);
+        assertEquals("[v, null, OK, OK]", ask(standby, "GET k", "GET partial", "REPLICATION UNFENCE", "SET k w"));
+    }
+
+    @Test
+    void standbyKeepsItsCopyIfTheSourceLosesWritesWhileTheDumpIsAwaited() throws Exception {
+        TestCluster source = start(0);
+        TestCluster standby = start(0);
+        ask(source, "SET k v");
+        follow(source, standby).close();
+        ask(source, "IMPORT BEGIN run REPLACE::other", "IMPORT FLUSH run");
+        List<Result> status = status(standby);
+        byte[] failing = encoded("INCR k");
+        standby.send(
+                "IMPORT", "STEP", status.get(1).asString(), status.get(3).asLong() + 1, "", 0, failing.length, failing);
+        BackgroundProgram follow = run(standby, "follow", port(source));
+        follow.awaitText("LOADING");
+        ask(source, "IMPORT END");
+        follow.assertExits(3, "has lost writes that the cluster has");
+        assertEquals("[v]", ask(standby, "GET k"));
+    }
+
+    @Test
+    void circleThatAnotherProgramClosesBeforeTheDumpIsRefused() throws Exception {
+        TestCluster first = start(0);
+        TestCluster second = start(0);
+        ask(first, "SET k v");
+        ask(second, "IMPORT BEGIN run COPY::other");
+        BackgroundProgram follow = run(first, "follow", port(second), "--replace");
+        follow.awaitText("LOADING");
+        String id = ask(first, "INFO raft").replaceFirst("(?s).*raft_cluster_id:(\\w+).*", "$1");
+        byte[] step = encoded("recordsource " + id);
+        second.send("IMPORT", "STEP", "run", 1, "history 0 0", 0, step.length, step);
+        follow.assertExits(2, "circle");
+        assertEquals("[v, OK]", ask(first, "GET k", "SET k w"));
     }
 
     @Test
@@ -204,6 +246,10 @@ class StandbyIT {
         RequiredPrograms.require("redis-server");
         try (ReferenceRedisServer redis = new ReferenceRedisServer(folder)) {
             redis.ask(Command.of("REPLICAOF", "127.0.0.1", port(last)));
+            run(first, "follow", redis.port(), "--replace").assertExits(2, "circle");
+
+            redis.ask(Command.of("REPLICAOF", "127.0.0.1", port(first)));
+            ask(first, "ACL SETUSER default -info -replication"); // A Redis as the source needs neither.
             run(first, "follow", redis.port(), "--replace").assertExits(2, "circle");
         }
         assertEquals("[v, OK]", ask(first, "GET k", "SET k w"));

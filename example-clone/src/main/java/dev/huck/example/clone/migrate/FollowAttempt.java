@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the source's dumps and streams into the cluster, until the import ends or a stream can't be continued. */
 final class FollowAttempt {
@@ -35,6 +37,12 @@ final class FollowAttempt {
     private final ClusterImport run;
     private final List<RedisReplicationReader> readers = new ArrayList<>();
     private final AtomicBoolean hasWarnedOfSplit = new AtomicBoolean();
+
+    /** For each stream of a Huck source that is dumped, the positions of the copies that the dump replaces. Each is checked once. */
+    private final Map<Integer, List<RedisReplicationPosition>> replaced = new ConcurrentHashMap<>();
+
+    /** Why the first group has given up its copy, which no other thread may begin again; guarded by {@link ClusterImport#begin}. */
+    private @Nullable MigrationException circle;
 
     private List<String> identities = List.of();
     private boolean hasRedis8;
@@ -66,12 +74,46 @@ final class FollowAttempt {
         hadWholeCopy = false;
         boolean keepsData = replaces && statuses.stream().anyMatch(RedisImportStatus::hasData);
         run.beginWith((group, session) -> {
-            if (hasRedis8) {
-                session.beginCopy(statuses.get(group), record, keepsData);
-            } else {
+            if (circle != null) {
+                throw circle;
+            } else if (!hasRedis8) {
                 session.begin(replaces ? ExistingDataPolicy.REPLACE : ExistingDataPolicy.REFUSE);
+                return;
+            }
+            session.beginCopy(statuses.get(group), record, keepsData);
+            if (keepsData && group == 0) {
+                requireStillNoCircle(session, statuses.get(0));
             }
         });
+    }
+
+    /** Two programs may close a circle at once. Each has recorded its source by now, so at least one of them finds the circle. */
+    private void requireStillNoCircle(RedisImportSession session, RedisImportStatus earlier)
+            throws InterruptedException {
+        try {
+            FollowerCircleCheck.run(source, identities, groups);
+        } catch (MigrationException e) {
+            circle = e;
+            session.discardCopy(earlier);
+            throw e;
+        }
+    }
+
+    /** The source may have lost writes between the plan and the dump. A reader of Redis needs no check, because it never waits. */
+    private void requireStillNoLoss(int stream) throws InterruptedIOException {
+        List<RedisReplicationPosition> positions = replaced.remove(stream);
+        if (positions == null) {
+            return;
+        }
+        MigrationSource.SourceStream server = source.streams().get(stream);
+        try {
+            MigrationSource.StreamEnd end = server.end();
+            if (positions.stream().anyMatch(position -> end.historyOf(position) == MigrationSource.History.DIVERGED)) {
+                throw new NewCopyException(stream, "the history of " + server + " has changed before its dump");
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+        }
     }
 
     /** Takes over from the earlier run. The groups of the dumped streams begin a new copy, and the others resume. */
@@ -91,6 +133,10 @@ final class FollowAttempt {
             session.beginCopy(status, record, false);
             if (old != null && status.newCopy() != StandbyCopy.State.REPLACING) {
                 run.keepPositionsInOtherStreams(group, old);
+                for (int stream : source instanceof HuckSource ? routing.streamsOf(group) : List.<Integer>of()) {
+                    replaced.computeIfAbsent(stream, none -> new ArrayList<>())
+                            .add(old.sources().get(stream));
+                }
             }
         });
         run.begin();
@@ -165,6 +211,7 @@ final class FollowAttempt {
                 groups.size() - 1,
                 ". The copy can't go on: once the source no longer gets such commands, run follow with --replace");
         RedisReplicationReader.CommandOutput output = (received, isTransaction, after) -> {
+            requireStillNoLoss(stream);
             List<DatabaseCommand> kept = new ArrayList<>();
             for (DatabaseCommand each : received) {
                 if (SLOT_COMMANDS.contains(each.command().name())) {

@@ -112,7 +112,8 @@ final class FollowPlan {
             throw anotherSource();
         } else if (history == History.DIVERGED) {
             throw conflict(source.streams().get(stream)
-                    + " has lost writes that the cluster has, as in a power failure or a failover" + ADVICE);
+                    + " has lost writes that the cluster has, as in a power failure, a failover or a restore, or has forgotten its history"
+                    + ADVICE);
         } else if (statuses.stream().anyMatch(RedisImportStatus::hasData)
                 && source.databases().isEmpty()) {
             throw conflict(source + " has no keys, and its history does not show that they were deleted" + ADVICE);

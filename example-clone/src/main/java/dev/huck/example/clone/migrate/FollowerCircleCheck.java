@@ -19,9 +19,9 @@ final class FollowerCircleCheck {
 
     private FollowerCircleCheck() {}
 
-    /** Returns the cluster ids and replication IDs of all that the source follows, unless the cluster is among them. */
-    static List<String> run(MigrationSource source, List<MigrationTargetClient> groups) throws InterruptedException {
-        List<String> identities = source.identities();
+    /** Returns the cluster ids, replication IDs and masters' addresses of all that the source follows, unless the cluster is among them. */
+    static List<String> run(MigrationSource source, List<String> identities, List<MigrationTargetClient> groups)
+            throws InterruptedException {
         Set<String> upstream = new FollowerCircleCheck().chain(source.endpoints(), identities);
         if (upstream == null) {
             throw new MigrationException(source + " does not say whether it follows this cluster: try again");
@@ -37,10 +37,11 @@ final class FollowerCircleCheck {
         return List.copyOf(upstream);
     }
 
-    /** Returns the ids by which followers know the cluster, as far as the user may read them. */
+    /** Returns the addresses and ids by which followers know the cluster, as far as the user may read them. */
     private static Set<String> namesOf(List<MigrationTargetClient> groups) throws InterruptedException {
         Set<String> names = new HashSet<>();
         names.add(groups.get(0).info("raft").getOrDefault(HuckSource.CLUSTER_ID, ""));
+        groups.get(0).knownNodes().forEach(node -> names.add(node.toString()));
         try {
             for (MigrationTargetClient group : groups) {
                 names.addAll(HuckStreamStatus.of(group).ids());
@@ -104,6 +105,7 @@ final class FollowerCircleCheck {
             names.add(info.getOrDefault("master_replid", "unknown"));
             HostPort master = new HostPort(
                     info.getOrDefault("master_host", ""), Integer.parseInt(info.getOrDefault("master_port", "")));
+            names.add(server.at(master).toString()); // The master may refuse this login.
             Set<String> further = chain(List.of(server.at(master)), List.of());
             names.addAll(further == null ? Set.of() : further);
         }

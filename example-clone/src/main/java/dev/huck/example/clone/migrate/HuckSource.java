@@ -45,8 +45,9 @@ final class HuckSource implements MigrationSource {
             return client.group();
         }
 
+        /** Thread-safe, because both the stream's reader and the report of the lag ask. */
         @Override
-        public StreamEnd end() throws InterruptedException {
+        public synchronized StreamEnd end() throws InterruptedException {
             return HuckStreamStatus.of(client);
         }
 

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.ReplicationStream;
 import dev.huck.raft.api.Result;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +40,10 @@ record HuckStreamStatus(String id, long offset, Map<String, Long> endsOfEarlierI
                 || position.offset() <= endsOfEarlierIds.getOrDefault(position.replicationId(), -1L);
     }
 
-    /** An ID that is missing although an older one is known belongs to a term of which the source has lost all writes. */
+    /**
+     * A group drops only its oldest ID, and only to make room. Any other missing ID means that the group has lost writes, as when it
+     * alone was restored or forced into a new configuration, which leaves the cluster id unchanged.
+     */
     @Override
     public MigrationSource.History historyOf(RedisReplicationPosition position) {
         String followed = position.replicationId();
@@ -47,9 +51,9 @@ record HuckStreamStatus(String id, long offset, Map<String, Long> endsOfEarlierI
         if (end != null) {
             return position.offset() <= end ? MigrationSource.History.SHARED : MigrationSource.History.DIVERGED;
         }
-        return ids().stream().anyMatch(known -> timeOf(known).compareTo(timeOf(followed)) < 0)
-                ? MigrationSource.History.DIVERGED
-                : MigrationSource.History.UNKNOWN;
+        boolean mayBeDropped = endsOfEarlierIds.size() >= ReplicationStream.MAX_EARLIER_IDS
+                && ids().stream().noneMatch(known -> timeOf(known).compareTo(timeOf(followed)) < 0);
+        return mayBeDropped ? MigrationSource.History.UNKNOWN : MigrationSource.History.DIVERGED;
     }
 
     /** Returns the 16 hexadecimal digits of an ID that have the replicated time of its beginning. */

@@ -141,7 +141,7 @@ final class LiveRedisImporter {
                         .limit(MAX_RECORDED_ADDRESSES)
                         .map(ServerEndpoint::toString)
                         .toList(),
-                FollowerCircleCheck.run(source, groups));
+                FollowerCircleCheck.run(source, identities, groups));
         boolean replaces = isReplacing && identities.equals(firstIdentities);
         boolean isFresh = replaces || statuses.stream().noneMatch(RedisImportStatus::isImporting);
         boolean hasData = statuses.stream().anyMatch(RedisImportStatus::hasData);

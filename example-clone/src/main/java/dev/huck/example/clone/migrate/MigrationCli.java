@@ -239,7 +239,9 @@ public final class MigrationCli {
                 .description(description, "")
                 .abbreviateSynopsis(true)
                 .sortOptions(false)
-                .footer("", "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster already has data.");
+                .footer(
+                        "",
+                        "Exit codes: 0 done; 1 failed; 2 wrong arguments, or a circle of followers; 3 the cluster has data that only --replace deletes.");
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
                 .description("show this help")

@@ -21,6 +21,9 @@ final class MigrationSwitchover {
     private final SourceFence fence;
     private boolean hasWarned;
 
+    /** Whether a group was seen to accept writes, so that removing the fence would leave two writable copies. */
+    private boolean isOpened;
+
     MigrationSwitchover(MigrationSource source, List<MigrationTargetClient> groups, MigrationProgressPrinter printer) {
         this.source = source;
         this.groups = groups;
@@ -60,6 +63,11 @@ final class MigrationSwitchover {
             stopWrites();
             statuses = catchUp();
         } catch (MigrationException e) {
+            if (isOpened) {
+                throw new MigrationException(
+                        "another --switch, promote or IMPORT END has opened the cluster meanwhile. " + source
+                                + " refuses writes until it receives " + fence.undo());
+            }
             throw new MigrationException(e.getMessage() + ". Nothing was switched: " + source + " "
                     + (fence.remove()
                             ? "accepts writes as before"
@@ -120,6 +128,7 @@ final class MigrationSwitchover {
         long start = System.nanoTime();
         while (true) {
             List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
+            isOpened = !statuses.stream().allMatch(RedisImportStatus::isImporting);
             long behind = 0;
             for (RedisImportStatus status : statuses) {
                 behind = Math.max(behind, bytesBehind(status, ends));

@@ -82,6 +82,15 @@ final class RedisImportSession {
         isLoadingCopy = true;
     }
 
+    /** Undoes a {@link #beginCopy} that has kept the group's data, before the first step. */
+    void discardCopy(RedisImportStatus earlier) throws InterruptedException {
+        if (earlier.isImporting()) {
+            cluster.retry(() -> cluster.call("IMPORT", "RESUME", id, id));
+        } else {
+            end();
+        }
+    }
+
     /**
      * Takes over from an earlier run, whose steps the cluster refuses from then on. Returns the progress of the earlier
      * run.

@@ -4,6 +4,7 @@ import dev.huck.example.clone.command.dump.StandbyCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** {@code bin/clone promote}: lets a standby whose source is gone accept writes. */
 final class StandbyPromotion {
@@ -14,7 +15,8 @@ final class StandbyPromotion {
 
     static void promote(List<MigrationTargetClient> groups, MigrationProgressPrinter printer)
             throws InterruptedException {
-        long before = completeUpTo(RedisImportStatus.of(groups));
+        List<RedisImportStatus> earlier = RedisImportStatus.of(groups);
+        long before = completeUpTo(earlier);
         Thread.sleep(OBSERVATION.toMillis());
         List<RedisImportStatus> statuses = RedisImportStatus.of(groups);
         long upTo = completeUpTo(statuses);
@@ -22,6 +24,10 @@ final class StandbyPromotion {
             throw new MigrationException(
                     "writes of the source are still arriving, so nothing was changed: use follow --switch, which loses none"
                             + " of them, or stop follow and run promote again");
+        } else if (IntStream.range(0, groups.size()).anyMatch(i -> isCopying(earlier.get(i), statuses.get(i)))) {
+            throw new MigrationException(
+                    "a new copy is still arriving from the source, so nothing was changed: wait until follow is up to date and use"
+                            + " follow --switch, which loses no write, or stop follow and run promote again");
         }
         MigrationSwitchover.end(groups, statuses);
         if (statuses.stream().anyMatch(status -> status.newCopy().isHidden())) {
@@ -36,8 +42,16 @@ final class StandbyPromotion {
                         ? "The source has not said up to when the copy is complete"
                         : "It has all writes that the source acknowledged before " + Instant.ofEpochMilli(upTo)
                                 + ", and may lack later ones"));
+        if ("1".equals(groups.get(0).info("follow").get("fenced"))) {
+            printer.warn("the cluster is also fenced, so it refuses writes until you send it REPLICATION UNFENCE");
+        }
         printer.print("If the source returns, keep clients away from it, and send it REPLICATION FENCE "
                 + groups.get(0).addresses());
+    }
+
+    /** The position stays that of the old copy meanwhile, so only the steps show that the source is running. */
+    private static boolean isCopying(RedisImportStatus earlier, RedisImportStatus now) {
+        return now.newCopy().isHidden() && now.step() > 0 && now.step() != earlier.step();
     }
 
     private static void requireNoneReplaced(List<RedisImportStatus> statuses) {

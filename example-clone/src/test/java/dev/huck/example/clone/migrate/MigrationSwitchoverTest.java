@@ -44,6 +44,7 @@ class MigrationSwitchoverTest {
     private volatile String failureAfterTheStop = "";
     private volatile boolean isSourceLost;
     private volatile boolean isEndRefused;
+    private volatile boolean isOpenedAtTheStop;
 
     @Test
     void switchoverPrintsTheUndoCommandBeforeItStopsWrites() throws Exception {
@@ -77,6 +78,13 @@ class MigrationSwitchoverTest {
     void sourceKeepsRefusingWritesIfTheClusterMayHaveBeenOpened() {
         isEndRefused = true;
         assertFailsWith("check that IMPORT STATUS");
+        assertTrue(isStopped());
+    }
+
+    @Test
+    void sourceKeepsRefusingWritesIfAnotherSwitchoverHasOpenedTheClusterMeanwhile() {
+        isOpenedAtTheStop = true;
+        assertFailsWith("has opened the cluster meanwhile");
         assertTrue(isStopped());
     }
 
@@ -215,7 +223,9 @@ class MigrationSwitchoverTest {
     private String node(String command) {
         if (command.equals("IMPORT STATUS")) {
             return "*10\r\n+run\r\n+%s\r\n+step\r\n:1\r\n+note\r\n+history 0 0\r\n+failure\r\n+%s\r\n+data\r\n:1"
-                    .formatted(isOpened ? "" : "id", isStopped() ? failureAfterTheStop : "");
+                    .formatted(
+                            isOpened || (isOpenedAtTheStop && isStopped()) ? "" : "id",
+                            isStopped() ? failureAfterTheStop : "");
         } else if (command.startsWith("IMPORT END")) {
             isOpened = !isEndRefused;
             return isOpened ? OK : "-ERR refused";

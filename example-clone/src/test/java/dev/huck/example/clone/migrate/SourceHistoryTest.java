@@ -2,7 +2,9 @@ package dev.huck.example.clone.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.example.clone.command.dump.ReplicationStream;
 import dev.huck.example.clone.migrate.MigrationSource.History;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,19 @@ class SourceHistoryTest {
         assertEquals(History.SHARED, historyOf(end, id(20), 100));
         assertEquals(History.DIVERGED, historyOf(end, id(20), 101));
         assertEquals(History.DIVERGED, historyOf(end, id(30), 150));
+    }
+
+    @Test
+    void huckHasForgottenAnOldIdOnlyIfItHadToMakeRoom() {
+        assertEquals(History.DIVERGED, historyOf(new HuckStreamStatus("", 0, Map.of(), "", false), id(10), 50));
+        Map<String, Long> earlier = new HashMap<>();
+        HuckStreamStatus end = new HuckStreamStatus(id(1_000), 500, earlier, "", false);
+        while (earlier.size() < ReplicationStream.MAX_EARLIER_IDS) {
+            assertEquals(History.DIVERGED, historyOf(end, id(10), 50));
+            earlier.put(id(20 + 2L * earlier.size()), 100L);
+        }
         assertEquals(History.UNKNOWN, historyOf(end, id(10), 50));
+        assertEquals(History.DIVERGED, historyOf(end, id(21), 50));
     }
 
     @Test

@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * thus refuses a follower that has them.
  */
 public final class ReplicationStream {
+    /** How many IDs are kept besides the current one. */
+    public static final int MAX_EARLIER_IDS = 100;
+
     static final long DEFAULT_BACKLOG_BYTES = 64 << 20;
 
     private static final long TTL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long MIN_PING_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-    private static final int MAX_EARLIER_IDS = 100;
 
     /** The backlogs of a node may take its heap divided by this number. */
     private static final int HEAP_DIVISOR = 8;
