@@ -16,6 +16,7 @@ public final class ReplicationEffects {
     /** A value is in memory up to four times while its effect is built. */
     private static final int VALUE_HEAP_DIVISOR = 32;
 
+    private static final long MIN_VALUE_LIMIT_BYTES = 256 << 10;
     private static final long MAX_VALUE_BYTES = 256 << 20;
 
     /** Takes each effect at once, so that the effects of a long transaction or script do not pile up. */
@@ -85,7 +86,9 @@ public final class ReplicationEffects {
     /** Returns the size of the largest value that may be copied or dumped for an effect. It is the same on every node. */
     public long maxValueBytes() {
         long heap = database.settings().heapSize();
-        return heap == 0 ? MAX_VALUE_BYTES : Math.min(MAX_VALUE_BYTES, heap / VALUE_HEAP_DIVISOR);
+        return heap == 0
+                ? MAX_VALUE_BYTES
+                : Math.min(MAX_VALUE_BYTES, Math.max(MIN_VALUE_LIMIT_BYTES, heap / VALUE_HEAP_DIVISOR));
     }
 
     /**
