@@ -29,11 +29,6 @@ public record RdbFormat(int version, boolean keepsActiveTimes) {
         return RdbVersion.isValkey(version);
     }
 
-    /** Whether this format has the types for data that needs the given format of Redis. */
-    public boolean holds(RdbFormat needed) {
-        return needed.version <= (isValkey() ? REDIS_7_4.version : version);
-    }
-
     /** Returns this format, with the given version if that is higher. */
     public RdbFormat atLeast(int least) {
         return least <= version ? this : new RdbFormat(least, true);

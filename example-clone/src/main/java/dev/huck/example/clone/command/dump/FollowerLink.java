@@ -193,9 +193,8 @@ final class FollowerLink implements RdbSyncCommand.Sender {
         long advancedAt = pingedAt;
         while (!download.isClosed()) {
             ByteBuffer bytes = start.reader().next(PING_INTERVAL_MILLIS / 5);
-            // The ID is compared after the read, so that no byte of a later ID is sent under this one. A client that
-            // can't
-            // change its ID stays connected, because it would otherwise need a new dump.
+            // The ID is compared after the read, so that no byte of a later ID is sent under this one.
+            // A client that can't change its ID stays connected, because it would otherwise need a new dump.
             if (stream.backlog() != start.backlog()
                     || (handshake.acceptsNewIds() && !stream.id().equals(start.id()))) {
                 return;

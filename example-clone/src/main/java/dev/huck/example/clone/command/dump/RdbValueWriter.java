@@ -56,7 +56,7 @@ public final class RdbValueWriter {
      * Writes an RDB value.
      *
      * @param elements the live or captured entries of all collections
-     * @param format must {@linkplain RdbFormat#holds hold} the value
+     * @param format must have the types of the value's {@code oldestFormat}
      * @param header writes the given type code, with anything else that precedes the value, and returns the output
      */
     public static void write(

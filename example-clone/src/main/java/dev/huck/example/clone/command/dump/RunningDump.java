@@ -22,8 +22,8 @@ final class RunningDump implements AutoCloseable {
 
     private static final long RETRY_INTERVAL_MILLIS = 500;
 
-    // Static because a node replaces its state machine when it installs a snapshot, and because its shards share the
-    // heap.
+    // Static because a node replaces its state machine when it installs a snapshot,
+    // and because its shards share the heap.
     private static final Semaphore PERMITS = new Semaphore(MAX_CONCURRENT, true);
     private static final Set<RunningDump> ALL = ConcurrentHashMap.newKeySet();
 

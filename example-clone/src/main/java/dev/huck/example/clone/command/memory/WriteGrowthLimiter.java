@@ -91,8 +91,8 @@ public final class WriteGrowthLimiter {
             throw new CommandException("ERR this script or transaction has added more than " + (MAX_GROWTH_BYTES >> 20)
                     + " MB of data, which is the limit; split it into several");
         }
-        // The guard does not check a command that adds only a few kilobytes, but a transaction may have many such
-        // commands.
+        // The guard does not check a command that adds only a few kilobytes,
+        // but a transaction may have many such commands.
         long heap = database.settings().heapSize();
         long excess = dataBytes - initialDataBytes - argumentBytes;
         if (heap != 0

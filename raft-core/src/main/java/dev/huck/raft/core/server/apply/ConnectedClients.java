@@ -14,9 +14,7 @@ public interface ConnectedClients extends InternalClients {
     InternalClient openWaiting();
 
     /** Like {@link #openWaiting}, for a client that is never redirected. */
-    default InternalClient openWaitingAndForwarding() {
-        return openWaiting();
-    }
+    InternalClient openWaitingAndForwarding();
 
     /** Opens an in-process client that acts for a connection; {@code user} is null for all permissions. */
     Client openFor(String remote, @Nullable ConnectionPrincipal user);
