@@ -13,6 +13,7 @@ import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,11 @@ class StreamEffectsIT {
             @Override
             public void add(int database, Command command) {
                 effects.add(command);
+            }
+
+            @Override
+            public void add(int database, String name, List<List<ByteBuffer>> arguments) {
+                throw new AssertionError("a long value in an effect: " + name);
             }
 
             @Override
