@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.ReleasedCloneProcess.LogEntry;
 import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import java.io.ByteArrayInputStream;
@@ -17,10 +18,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -49,6 +52,34 @@ class ReleasedBuildComparisonTest {
     @Tag("long")
     Stream<DynamicTest> entriesOfEarlierCommandVersionsHaveTheSameEffectsAsInTheSecondRelease() throws IOException {
         return compareWith("63946c33", CommandVersionGate.SCRIPTS_VERSION);
+    }
+
+    /** The random logs lack this case, because a tick evicts their few keys before the next entry. */
+    @Test
+    @Tag("ci")
+    void pingThatEvictsKeysGivesTheSameStreamAsInTheFourthRelease() throws IOException {
+        int version = CommandVersionGate.NODE_LIMITS_VERSION;
+        List<LogEntry> log = new ArrayList<>();
+        for (Command command : List.of(
+                Command.of("replication-ping"),
+                Command.of(
+                        "mset",
+                        IntStream.range(0, 3 * Database.EXPIRY_BATCH_SIZE)
+                                .boxed()
+                                .toArray()),
+                Command.of("config-set", "maxmemory", 1, "maxmemory-policy", "allkeys-random"),
+                Command.of("replication-ping"))) {
+            log.add(new LogEntry(log.size() + 1, (log.size() + 1) * 1_000_000_000L, LogReplayer.encode(command), true));
+        }
+        LogReplayer current = new LogReplayer(new CloneMachine(), version);
+        for (LogEntry entry : log) {
+            current.apply(entry.index(), entry.nanos(), entry.command());
+        }
+        try (ReleasedCloneProcess released = new ReleasedCloneProcess("2201fff6", version)) {
+            released.reset(version);
+            released.apply(log);
+            assertArrayEquals(released.snapshot(), current.snapshot());
+        }
     }
 
     private static Stream<DynamicTest> compareWith(String release, int newestVersion) throws IOException {
@@ -95,14 +126,15 @@ class ReleasedBuildComparisonTest {
     /** After the upgrade, a node that restored the release's snapshot must agree with a node that applied the log. */
     private static void assertSnapshotContinuesLikeTheLog(
             byte[] snapshot, Machine machine, LogEntry last, RandomGenerator random) throws IOException {
-        Machine restored = new CloneMachine();
-        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         int version = machine.versions().newest();
-        LogReplayer fromSnapshot = new LogReplayer(restored, version);
+        LogReplayer fromSnapshot = restore(snapshot, version);
         LogReplayer fromLog = new LogReplayer(machine, version);
         assertArrayEquals(snapshot, fromLog.snapshot());
         List<LogEntry> log = log(random, version);
         for (LogEntry entry : log.stream().filter(LogEntry::isLogged).toList()) {
+            if (entry.index() % SNAPSHOT_INTERVAL == 0) { // These snapshots have the state of the newest version.
+                fromSnapshot = restore(fromSnapshot.snapshot(), version);
+            }
             long index = last.index() + entry.index();
             long nanos = last.nanos() + entry.nanos() - log.get(0).nanos() + 1;
             assertEquals(
@@ -111,6 +143,12 @@ class ReleasedBuildComparisonTest {
                     () -> "after the upgrade, " + describe(entry));
         }
         assertArrayEquals(fromLog.snapshot(), fromSnapshot.snapshot());
+    }
+
+    private static LogReplayer restore(byte[] snapshot, int version) throws IOException {
+        Machine restored = new CloneMachine();
+        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        return new LogReplayer(restored, version);
     }
 
     /**
