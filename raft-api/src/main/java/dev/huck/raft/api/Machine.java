@@ -178,8 +178,8 @@ public interface Machine extends RedisHooks {
 
     /**
      * Frees the memory that {@link #reclaimableBytes} counts. A node calls this method when its heap is nearly full, before it
-     * refuses any write. Only that node does so, so neither data nor replies may change. Called on any thread; must not
-     * block or throw.
+     * refuses any write, and before it replaces this instance from a large snapshot. Only that node does so, so neither data
+     * nor replies may change. Called on any thread; must not block or throw.
      */
     default void reclaimMemory() {}
 }

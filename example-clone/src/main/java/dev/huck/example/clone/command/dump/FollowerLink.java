@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Node;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -53,12 +54,28 @@ final class FollowerLink implements RdbSyncCommand.Sender {
     /** The feature that keeps the follower from continuing; null for none. */
     private @Nullable RedisFeature lacked;
 
-    /** A reader of the stream, with the ID to which its position belongs. */
+    /**
+     * A reader of the stream, with the ID to which its position belongs.
+     *
+     * @param stream weak, so that a stalled follower does not keep the data of a state machine that the node has replaced
+     */
     private record Start(
-            RdbSyncCommand state, String id, ReplicationBacklog backlog, ReplicationBacklog.Reader reader) {
+            WeakReference<ReplicationStream> stream,
+            String id,
+            ReplicationBacklog backlog,
+            ReplicationBacklog.Reader reader) {
         static Optional<Start> at(RdbSyncCommand state, ReplicationBacklog backlog, long offset) {
             return Optional.ofNullable(backlog.openReader(offset))
-                    .map(reader -> new Start(state, state.stream().id(), backlog, reader));
+                    .map(reader -> new Start(
+                            new WeakReference<>(state.stream()), state.stream().id(), backlog, reader));
+        }
+
+        /** @param needsSameId false for a client that can't change its ID, and would need a new dump if it were disconnected */
+        boolean isCurrent(boolean needsSameId) {
+            ReplicationStream current = stream.get();
+            return current != null
+                    && current.backlog() == backlog
+                    && (!needsSameId || current.id().equals(id));
         }
     }
 
@@ -78,8 +95,8 @@ final class FollowerLink implements RdbSyncCommand.Sender {
         }
         try {
             download.enableKeepAlive();
-            RdbSyncCommand state = awaitStream(replica, download);
-            try (ConnectedFollowers.Entry entry = state.followers().add(handshake, download, replica)) {
+            ConnectedFollowers followers = awaitStream(replica, download).followers();
+            try (ConnectedFollowers.Entry entry = followers.add(handshake, download, replica)) {
                 follow(replica, download, entry);
             }
         } catch (CommandException e) {
@@ -187,16 +204,13 @@ final class FollowerLink implements RdbSyncCommand.Sender {
     }
 
     private void stream(Start start, Node replica, RdbDownloadStream download) throws IOException {
-        ReplicationStream stream = start.state().stream();
         NewCommandScanner scanner = handshake.isServer() ? new NewCommandScanner(capabilities::has) : null;
         long pingedAt = System.nanoTime();
         long advancedAt = pingedAt;
         while (!download.isClosed()) {
             ByteBuffer bytes = start.reader().next(PING_INTERVAL_MILLIS / 5);
             // The ID is compared after the read, so that no byte of a later ID is sent under this one.
-            // A client that can't change its ID stays connected, because it would otherwise need a new dump.
-            if (stream.backlog() != start.backlog()
-                    || (handshake.acceptsNewIds() && !stream.id().equals(start.id()))) {
+            if (!start.isCurrent(handshake.acceptsNewIds())) {
                 return;
             }
             ByteBuffer unscanned = bytes.duplicate();

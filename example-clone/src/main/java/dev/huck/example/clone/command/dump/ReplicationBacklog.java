@@ -7,10 +7,12 @@ import java.io.InterruptedIOException;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ final class ReplicationBacklog {
 
     private final Set<Reader> readers = new HashSet<>();
 
+    /** The captures that a snapshot may still write. The keys are weak, so that a finished snapshot needs no call. */
+    private final Set<Captured> captures = Collections.newSetFromMap(new WeakHashMap<>());
+
     /** The offset of the first chunk's first byte. */
     private long base;
 
@@ -50,7 +55,7 @@ final class ReplicationBacklog {
     private boolean hasWaitingReader;
 
     /** The bytes from {@code first} to {@code end}, in chunks of which the first begins at {@code base}. */
-    record Captured(long base, long first, long end, List<byte[]> chunks) {
+    private record Bytes(long base, long first, long end, List<byte[]> chunks) {
         void write(DataOutput out) throws IOException {
             out.writeLong(first);
             out.writeLong(end);
@@ -60,6 +65,24 @@ final class ReplicationBacklog {
                 out.write(chunks.get((int) ((at - base) / CHUNK_BYTES)), within, length);
                 at += length;
             }
+        }
+    }
+
+    /** The backlog's part of a snapshot. It is written after all data, and loses its bytes if memory is reclaimed until then. */
+    static final class Captured {
+        private volatile Bytes bytes;
+
+        private Captured(Bytes bytes) {
+            this.bytes = bytes;
+        }
+
+        void write(DataOutput out) throws IOException {
+            bytes.write(out);
+        }
+
+        private void dropBytes() {
+            long end = bytes.end();
+            bytes = new Bytes(end, end, end, List.of());
         }
     }
 
@@ -146,7 +169,9 @@ final class ReplicationBacklog {
     }
 
     synchronized Captured capture() {
-        return new Captured(base, first, end, List.copyOf(chunks));
+        Captured captured = new Captured(new Bytes(base, first, end, List.copyOf(chunks)));
+        captures.add(captured);
+        return captured;
     }
 
     /** @param size how many bytes the backlog keeps without a reader */
@@ -215,6 +240,7 @@ final class ReplicationBacklog {
 
     /** Drops all bytes but those of the readers that keep up. */
     synchronized void reclaim() {
+        captures.forEach(Captured::dropBytes);
         first = Math.max(first, base + Math.max(0, chunks.size() - 1L) * CHUNK_BYTES);
         dropChunksBeforeFirst();
         while (overflow.size() > SPARED_CHUNKS) {

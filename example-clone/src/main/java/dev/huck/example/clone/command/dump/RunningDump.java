@@ -78,12 +78,12 @@ final class RunningDump implements AutoCloseable {
         retainedBytes = bytes;
     }
 
-    /** Returns the most memory that {@link #reclaimAll} frees. */
+    /** Returns the most memory that the dumps keep. Each has at least its buffer, so the node watches its heap before any data changes. */
     static long reclaimableBytes() {
         long sum = 0;
         if (!ALL.isEmpty()) {
             for (RunningDump each : ALL) {
-                sum += each.retainedBytes.getAsLong();
+                sum += RdbDownloadStream.CHUNK_BYTES + each.retainedBytes.getAsLong();
             }
         }
         return sum;

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +55,7 @@ class ReplicationBacklogTest {
     void backlogWithoutAReaderKeepsItsSizeDuringALongWrite() {
         for (int i = 0; i < 1_000; i++) {
             backlog.append(ByteBuffer.allocate(10_000), SIZE);
-            assertTrue(backlog.capture().chunks().size() <= 3);
+            assertEquals(Math.max(0, (i + 1) * 10_000 - SIZE), backlog.first());
         }
         assertEquals(0, backlog.reclaimableBytes());
     }
@@ -78,6 +81,23 @@ class ReplicationBacklogTest {
         assertEquals(0, backlog.reclaimableBytes());
         assertThrows(IOException.class, () -> stalled.next(0));
         assertArrayEquals(last, readAll(close));
+    }
+
+    @Test
+    void snapshotInProgressGivesUpItsBytesAndKeepsItsOffset() throws IOException {
+        write(SIZE);
+        ReplicationBacklog.Captured captured = backlog.capture();
+        write(SIZE);
+        assertEquals(0, restore(captured).first());
+        backlog.reclaim();
+        assertEquals(SIZE, restore(captured).first());
+        assertEquals(SIZE, restore(captured).end());
+    }
+
+    private static ReplicationBacklog restore(ReplicationBacklog.Captured captured) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        captured.write(new DataOutputStream(bytes));
+        return ReplicationBacklog.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
     }
 
     @Test

@@ -47,6 +47,12 @@ public final class HeapMonitor {
     /** A full heap keeps its reclaimable memory up to this usage, so that its data can still be copied to a larger cluster. */
     private static final int RECLAIM_PERCENT_WHILE_FULL = 80;
 
+    /** A heap that was fuller than that when it began to refuse writes keeps that memory until it has grown by this much. */
+    private static final int GROWTH_PERCENT_WHILE_FULL = 4;
+
+    /** Reclaimable memory can grow during one long entry, as when a script overwrites the data that a dump has captured. */
+    private static final long WATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     /** Less reclaimable memory than this part of the heap is not worth another garbage collection. */
     private static final int MIN_RECLAIMED_DIVISOR = 100;
 
@@ -64,6 +70,9 @@ public final class HeapMonitor {
     private volatile boolean isUrgent;
     private volatile boolean collecting;
     private volatile boolean hasReclaimed;
+    private volatile boolean isWatching;
+    /** The usage in percent above which memory is reclaimed. Used by the thread that collects. */
+    private int reclaimPercent = FULL_PERCENT;
     /** When the last garbage collection ended, and how long it took. */
     private volatile long collectedAt;
 
@@ -118,6 +127,38 @@ public final class HeapMonitor {
         return full;
     }
 
+    /** Checks the heap at short intervals, until no group has reclaimable memory. Thread-safe. */
+    public void watchReclaimableMemory() {
+        if (!isWatching) {
+            startWatching();
+        }
+    }
+
+    private synchronized void startWatching() {
+        if (!isWatching) {
+            isWatching = true;
+            gcThread.execute(this::watch);
+        }
+    }
+
+    /** Never finds the heap full, because the running entry may use much memory only for a moment. */
+    private void watch() {
+        boolean isConcurrent = heap.collectsConcurrently();
+        int percent = Math.max(reclaimPercent, isConcurrent ? URGENT_PERCENT : RECLAIM_PERCENT_WHILE_FULL);
+        if (isAbove(percent) && hasReclaimableMemory()) {
+            if (!isConcurrent) {
+                heap.collect();
+            }
+            if (isAbove(reclaimPercent)) {
+                reclaimInAllGroups();
+            }
+        }
+        isWatching = reclaimableBytes() > 0;
+        if (isWatching) {
+            gcThread.schedule(WATCH_INTERVAL_NANOS, this::watch);
+        }
+    }
+
     private boolean isTooFullToWait() {
         if (!hasReclaimed && isAbove(URGENT_PERCENT) && hasReclaimableMemory()) {
             reclaim();
@@ -129,13 +170,20 @@ public final class HeapMonitor {
         return heap.used() > heap.max() / 100 * percent;
     }
 
-    private synchronized boolean hasReclaimableMemory() {
-        return groups.stream().mapToLong(each -> each.get().reclaimableBytes()).sum()
-                > heap.max() / MIN_RECLAIMED_DIVISOR;
+    private synchronized long reclaimableBytes() {
+        return groups.stream().mapToLong(each -> each.get().reclaimableBytes()).sum();
+    }
+
+    private boolean hasReclaimableMemory() {
+        return reclaimableBytes() > heap.max() / MIN_RECLAIMED_DIVISOR;
     }
 
     private synchronized void reclaim() {
         hasReclaimed = true;
+        reclaimInAllGroups();
+    }
+
+    private synchronized void reclaimInAllGroups() {
         groups.forEach(each -> each.get().reclaimMemory());
     }
 
@@ -144,7 +192,7 @@ public final class HeapMonitor {
             boolean hadReclaimableMemory = hasReclaimableMemory();
             heap.collect();
             if (round == MAX_RECLAIM_ROUNDS
-                    || !isAbove(full ? RECLAIM_PERCENT_WHILE_FULL : FULL_PERCENT)
+                    || !isAbove(reclaimPercent)
                     || !(hadReclaimableMemory || hasReclaimableMemory())) {
                 return;
             }
@@ -160,12 +208,15 @@ public final class HeapMonitor {
         boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {
             if (now) {
+                int grown = (int) (liveBytes / (maxBytes / 100)) + GROWTH_PERCENT_WHILE_FULL;
+                reclaimPercent = Math.min(Math.max(RECLAIM_PERCENT_WHILE_FULL, grown), URGENT_PERCENT_AFTER_RECLAIMING);
                 LOG.warn(
                         "the heap is nearly full: {} MiB of {} are in use. Commands that need more memory are refused"
                                 + " until memory is free: delete data, or restart all nodes with a larger heap (-Xmx)",
                         liveBytes >> 20,
                         maxBytes >> 20);
             } else {
+                reclaimPercent = FULL_PERCENT;
                 LOG.info("the heap has free memory again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
             }
         }

@@ -515,6 +515,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         }
         parts.pubSub.endBatch();
         parts.subscriberReporter.endBatch();
+        parts.heap.endBatch();
         if (parts.users.pollChanged()) {
             clients.recheckPermissions();
         }

@@ -77,6 +77,13 @@ public final class OutOfMemoryWriteGuard {
         }
     }
 
+    /** Has the heap watched while the state machine has reclaimable memory, which a read can add too. State machine thread only. */
+    public void endBatch() {
+        if (heap != null && machine.get().reclaimableBytes() > 0) {
+            heap.watchReclaimableMemory();
+        }
+    }
+
     private boolean hasGrowingCommands() {
         CommandTable table = state.machine().commands();
         if (table != searched) {

@@ -219,6 +219,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                         + " disk: start that program, or move the data with a backup");
             }
             if (info != null && info.length() >= LARGE_SNAPSHOT_BYTES) {
+                machine.reclaimMemory(); // Its slow consumers would keep the old data beside the new.
                 // This empty instance only routes commands. Its reads are routed again, because the epoch changes.
                 machine = machines.get();
             }

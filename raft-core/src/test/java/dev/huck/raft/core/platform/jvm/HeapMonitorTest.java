@@ -153,6 +153,36 @@ class HeapMonitorTest {
     }
 
     @Test
+    void heapThatWasVeryFullAtOnceKeepsReclaimableMemoryUntilItGrows() {
+        watch.add(group);
+        heap.alive = 87;
+        assertTrue(isFull());
+        cache.cached = 3;
+        for (int alive : new int[] {89, 93}) {
+            heap.alive = alive;
+            applied++;
+            thread.advanceTime(SECOND + 1);
+            assertTrue(isFull());
+            assertEquals(alive == 89 ? 3 : 0, cache.cached);
+        }
+    }
+
+    @Test
+    void reclaimableMemoryIsFreedDuringALongEntry() {
+        watch.add(group);
+        cache.cached = 1;
+        heap.alive = 45;
+        watch.watchReclaimableMemory();
+        thread.run();
+        thread.advanceTime(SECOND);
+        cache.cached = 20;
+        heap.alive = 99;
+        thread.advanceTime(SECOND / 10);
+        assertEquals(0, cache.cached);
+        assertFalse(watch.wasFull(), "the entry's own memory does not count");
+    }
+
+    @Test
     void reclaimableMemoryIsFreedBeforeAConcurrentCollectionRefusesWrites() {
         watch.add(group);
         heap.isConcurrent = true;

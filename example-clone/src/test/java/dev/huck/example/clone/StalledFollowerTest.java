@@ -1,0 +1,100 @@
+package dev.huck.example.clone;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Await;
+import dev.huck.harness.RespTestClient;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests that followers that do not read keep no data that their node has given up. */
+@Tag("ci")
+class StalledFollowerTest {
+    /** More than the buffers of a socket hold, and than a snapshot that counts as large. */
+    private static final int MEGABYTES = 16;
+
+    private final AtomicBoolean failsAtNextTick = new AtomicBoolean();
+    private final List<WeakReference<Object>> databases = new CopyOnWriteArrayList<>();
+
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(1, this::newMachine);
+
+    private Machine newMachine() {
+        CloneMachine machine = new CloneMachine();
+        try {
+            Field database = CloneMachine.class.getDeclaredField("database");
+            database.setAccessible(true);
+            databases.add(new WeakReference<>(database.get(machine)));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+        return (Machine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("nextTick") && failsAtNextTick.get()) {
+                        return 0L;
+                    } else if (method.getName().equals("tick") && failsAtNextTick.getAndSet(false)) {
+                        throw new OutOfMemoryError("planted by the test");
+                    }
+                    return method.invoke(machine, arguments);
+                });
+    }
+
+    private RespTestClient follow() throws IOException {
+        RespTestClient follower = new RespTestClient(
+                HostPort.parse(cluster.node(0).address()).orElseThrow().port());
+        assertTrue(String.valueOf(follower.call("PSYNC", "?", -1)).startsWith("FULLRESYNC"));
+        return follower;
+    }
+
+    private void rebuild() throws Exception {
+        int instances = databases.size();
+        failsAtNextTick.set(true);
+        cluster.send("DEL", "none");
+        Await.until(
+                "a new instance",
+                () -> databases.size() > instances
+                        && !cluster.send("DEL", "none").isError());
+    }
+
+    @Test
+    @SuppressWarnings("try") // the followers only have to stay connected
+    void stalledFollowersDoNotKeepTheDataOfAReplacedStateMachine() throws Exception {
+        rebuild(); // The fixture keeps the first instance.
+        try (RespTestClient inStream = follow()) {
+            Random random = new Random(1);
+            byte[] value = new byte[1 << 20];
+            for (int i = 0; i < MEGABYTES; i++) {
+                random.nextBytes(value);
+                assertFalse(cluster.send("SET", "key" + i, value).isError());
+            }
+            assertFalse(cluster.send("SAVE").isError());
+            try (RespTestClient inDump = follow()) {
+                WeakReference<Object> old = databases.get(databases.size() - 1);
+                cluster.send("SET", "later", 1);
+                rebuild();
+                // A follower that does not read is disconnected after a minute anyway.
+                assertTimeoutPreemptively(
+                        Duration.ofSeconds(30),
+                        () -> Await.until("the old data is freed", () -> {
+                            System.gc();
+                            return old.refersTo(null);
+                        }));
+            }
+        }
+    }
+}
