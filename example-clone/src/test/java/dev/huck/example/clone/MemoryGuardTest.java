@@ -41,6 +41,25 @@ class MemoryGuardTest {
         });
     }
 
+    /** Each value takes a megabyte of G1's heap, so half of the heap in data would exhaust the heap. */
+    @ParameterizedTest
+    @ValueSource(strings = {"'SET', i, value", "'HSET', 'hash', i, value", "'XADD', 'stream', '*', i, value"})
+    void scriptStopsBeforeTheWasteBesideLongValuesFillsTheHeap(String call) {
+        int heap = 64 << 20;
+        CloneMachine large = new CloneMachine(heap);
+        SynchronousTestNode own = new SynchronousTestNode(large);
+        own.version(CommandVersionGate.REDIS_8_VERSION);
+        own.send("config-set", ReplicatedSettings.HEAP_SIZE, heap).orThrow();
+        String script = "local value = ARGV[1] for i = 1, 100 do redis.call(" + call + ") end";
+        for (String cleanup : List.of("DEL hash stream", "FLUSHALL", "PING")) {
+            Result reply = own.send("EVAL", script, 0, "x".repeat(530_000));
+            assertTrue(reply.toString().contains("twice their length"), reply.toString());
+            assertEquals(48, large.database().estimatedBytes() / 530_000, 1);
+            IntStream.rangeClosed(1, cleanup.startsWith("DEL") ? 100 : 0).forEach(i -> own.send("DEL", i));
+            own.line(cleanup);
+        }
+    }
+
     /** Creates a value of each type, of 600 KB or more. Together the values take more than half of the heap. */
     private void fill() {
         for (int i = 0; i < ELEMENTS; i++) {

@@ -40,6 +40,8 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** The total length of all keys and values. */
     private long bytes;
 
+    private final HumongousWaste waste = new HumongousWaste();
+
     private final CopyOnWriteTracker captures = new CopyOnWriteTracker();
     /** The keys of the buffered writes, which are executed before any read. */
     private byte[][] bufferedKeys = new byte[WRITE_BATCH_SIZE][];
@@ -159,6 +161,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     public long estimatedBytes() {
         flushWrites();
         return bytes + size * ENTRY_OVERHEAD_BYTES;
+    }
+
+    /** Estimates what the values take beyond {@link #estimatedBytes} in a heap of the given size; see {@link HumongousWaste}. */
+    public long wastedBytes(long heapBytes) {
+        flushWrites();
+        return waste.bytes(heapBytes);
     }
 
     /** Captures a point-in-time view in constant time. The caller must release the view. */
@@ -348,7 +356,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             // An earlier write of this batch may have split this leaf or added a key to it.
             boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
             if (indexes[i] >= 0 && isUnchanged && !captures.isCaptured(leaf.epoch)) {
-                bytes += bufferedValues[i].length - leaf.values.length(indexes[i]);
+                countValue(leaf.values.length(indexes[i]), bufferedValues[i].length);
                 leaf.set(indexes[i], bufferedKeys[i], bufferedValues[i], overwritten);
             } else {
                 insert(bufferedKeys[i], bufferedValues[i], false);
@@ -401,8 +409,9 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         BTreeLeafNode leaf = (BTreeLeafNode) node;
         int at = leaf.keys.find(key);
-        bytes += at < 0 ? (long) key.length + value.length : value.length - leaf.values.length(at);
+        countValue(at < 0 ? 0 : leaf.values.length(at), value.length);
         if (at < 0) {
+            bytes += key.length;
             leaf.insert(-at - 1, key, value, mark);
             incrementCounts();
         } else if (mark) {
@@ -410,6 +419,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         } else {
             leaf.set(at, key, value, overwritten);
         }
+    }
+
+    private void countValue(int lengthBefore, int length) {
+        bytes += length - lengthBefore;
+        waste.remove(lengthBefore);
+        waste.add(length);
     }
 
     /** Increments the subtree counts along {@link #path}, after a new key was inserted. */
@@ -436,7 +451,8 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             root = branch.children[0];
         }
         size--;
-        bytes -= (long) key.length + value.length;
+        bytes -= key.length;
+        countValue(value.length, 0);
         return value;
     }
 
@@ -468,6 +484,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
                 removed += branch.counts.before(last) - branch.counts.before(first + 1);
                 for (int at = first + 1; at < last; at++) {
                     bytes -= branch.children[at].bytes();
+                    waste.removeAll(branch.children[at]);
                 }
                 branch.dropBetween(first, last);
                 branch.dropOrMergeChild(first + 1, captures);
@@ -480,6 +497,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         int begin = leaf.lowerBound(from);
         for (int at = leaf.lowerBound(to) - 1; at >= begin; at--) {
             bytes -= leaf.bytes(at);
+            waste.remove(leaf.values.length(at));
             leaf.removeAt(at);
         }
         return before - leaf.size();
@@ -498,6 +516,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         size = 0;
         bytes = 0;
+        waste.clear();
     }
 
     private void removeAlongPath(BTreeNode node, int depth) {

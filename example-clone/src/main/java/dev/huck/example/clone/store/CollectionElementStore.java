@@ -98,6 +98,10 @@ public final class CollectionElementStore {
         return tree.estimatedBytes();
     }
 
+    long wastedBytes(long heapBytes) {
+        return tree.wastedBytes(heapBytes);
+    }
+
     void clear() {
         tree.clear();
     }

@@ -21,7 +21,8 @@ public final class CommandHeapGuard {
     /** Smaller allocations are not checked, because the engine keeps some of the heap free. */
     private static final int MIN_CHECKED_BYTES = 4 << 10;
 
-    public static final CommandHeapGuard UNLIMITED = new CommandHeapGuard(() -> ReplicatedSettings.DEFAULT, () -> 0);
+    public static final CommandHeapGuard UNLIMITED =
+            new CommandHeapGuard(() -> ReplicatedSettings.DEFAULT, () -> 0, () -> 0);
 
     /** A string with a TTL is copied three times: when it is read, changed and stored. */
     private static final int STRING_COPIES = 3;
@@ -41,6 +42,8 @@ public final class CommandHeapGuard {
 
     private final Supplier<ReplicatedSettings> settings;
     private final LongSupplier dataBytes;
+    private final LongSupplier wastedBytes;
+    private boolean countsWaste;
     private BooleanSupplier needsReservation = () -> false;
     private boolean mayExceedLimit;
 
@@ -53,8 +56,10 @@ public final class CommandHeapGuard {
      *
      * @param settings supplies the heap size and the grants
      * @param dataBytes supplies the estimated size of the data in bytes
+     * @param wastedBytes supplies the memory that the garbage collector wastes beside long values
      */
-    CommandHeapGuard(Supplier<ReplicatedSettings> settings, LongSupplier dataBytes) {
+    CommandHeapGuard(Supplier<ReplicatedSettings> settings, LongSupplier dataBytes, LongSupplier wastedBytes) {
+        this.wastedBytes = wastedBytes;
         this.settings = settings;
         this.dataBytes = dataBytes;
     }
@@ -62,6 +67,11 @@ public final class CommandHeapGuard {
     /** Sets the test of whether the running command must keep within the group's reservation. */
     public void setNeedsReservation(BooleanSupplier test) {
         needsReservation = test;
+    }
+
+    /** Sets whether the running write must keep the data, with the waste beside long values, below three quarters of the heap. */
+    public void setCountsWaste(boolean counts) {
+        countsWaste = counts;
     }
 
     /** Lets the running command exceed the limit of the data by a quarter, for a script that should not stop halfway. */
@@ -113,7 +123,16 @@ public final class CommandHeapGuard {
     /** Returns the number of bytes by which the data may grow before it fills half of the heap. */
     private long growthLimit() {
         long limit = limit();
-        return limit == Long.MAX_VALUE ? limit : limit + (mayExceedLimit ? limit / EXCESS_DIVISOR : 0) - dataBytes();
+        return limit == Long.MAX_VALUE
+                ? limit
+                : Math.min(limit + (mayExceedLimit ? limit / EXCESS_DIVISOR : 0) - dataBytes(), roomBesideWaste());
+    }
+
+    private long roomBesideWaste() {
+        long limit = dataLimit();
+        return countsWaste && limit != Long.MAX_VALUE
+                ? limit + limit / 2 - dataBytes() - wastedBytes.getAsLong()
+                : Long.MAX_VALUE;
     }
 
     private long limit() {
@@ -226,6 +245,11 @@ public final class CommandHeapGuard {
     }
 
     private CommandException outOfMemory(long needed) {
+        if (needed > roomBesideWaste() && needed <= dataLimit() - dataBytes()) {
+            return new CommandException(
+                    "OOM this command needs too much memory: the data has many long values, which take up to"
+                            + " twice their length. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
+        }
         if (settings.get().grants().isEmpty()) {
             return exceedsHeap();
         }

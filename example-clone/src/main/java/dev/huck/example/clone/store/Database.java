@@ -54,7 +54,8 @@ public final class Database {
     private final KeyReporter keyReporter = new KeyReporter();
     private final ReplicationEffects effects = new ReplicationEffects(this);
     private final CrossSlotCheck crossSlotCheck = new CrossSlotCheck();
-    private final CommandHeapGuard memoryGuard = new CommandHeapGuard(this::settings, this::estimatedBytes);
+    private final CommandHeapGuard memoryGuard =
+            new CommandHeapGuard(this::settings, this::estimatedBytes, this::wastedBytes);
     private final CommandVersionGate versionGate;
     /** Any thread may read the settings. */
     private volatile ReplicatedSettings settings = ReplicatedSettings.DEFAULT;
@@ -700,6 +701,18 @@ public final class Database {
     /** Estimates the memory usage of all databases in bytes. The result is the same on every node. */
     public long estimatedBytes() {
         return estimatedBytes(all) + (hidden == null ? 0 : estimatedBytes(hidden));
+    }
+
+    private long wastedBytes() {
+        return wastedBytes(all) + (hidden == null ? 0 : wastedBytes(hidden));
+    }
+
+    private long wastedBytes(@Nullable DatabaseContents[] databases) {
+        long sum = 0;
+        for (DatabaseContents contents : databases) {
+            sum += contents == null ? 0 : contents.wastedBytes(settings.heapSize());
+        }
+        return sum;
     }
 
     private static long estimatedBytes(@Nullable DatabaseContents[] databases) {

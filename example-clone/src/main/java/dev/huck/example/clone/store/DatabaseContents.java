@@ -168,6 +168,10 @@ public final class DatabaseContents {
                 + accessStats.estimatedBytes();
     }
 
+    long wastedBytes(long heapBytes) {
+        return keys.wastedBytes(heapBytes) + elements.wastedBytes(heapBytes);
+    }
+
     /** A point-in-time view of one database. The caller must release the view. */
     public record CapturedContents(
             CopyOnWriteBTree.CapturedView keys,

@@ -61,6 +61,7 @@ public final class WriteGrowthLimiter {
                 isLimited = !isImport;
                 initialDataBytes = NOT_MEASURED;
                 argumentBytes = 0;
+                database.memoryGuard().setCountsWaste(!CommandVersionGate.isBeforeRedis8(context));
             } else if (isLimited) {
                 admit(context, command);
             }
@@ -72,6 +73,9 @@ public final class WriteGrowthLimiter {
             } finally {
                 isInWrite = isNested;
                 isLimited = wasLimited;
+                if (!isNested) {
+                    database.memoryGuard().setCountsWaste(false);
+                }
             }
         };
     }
