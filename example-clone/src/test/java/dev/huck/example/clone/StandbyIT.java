@@ -213,6 +213,7 @@ class StandbyIT {
         TestCluster standby = start(0);
         ask(source, "SET k v");
         ask(other, "SET k other");
+        run(source, "follow", port(standby)).assertExits(3, "swapped the addresses");
         follow(source, standby).close();
         run(standby, "follow", port(other)).assertExits(3, "a copy of another source");
 

@@ -147,7 +147,11 @@ final class LiveRedisImporter {
         boolean hasData = statuses.stream().anyMatch(RedisImportStatus::hasData);
         if (isFresh && !replaces && hasData) {
             throw new MigrationException(
-                    MigrationException.DATA_CONFLICT, "the cluster has data: add --replace to delete it");
+                    MigrationException.DATA_CONFLICT,
+                    "the cluster has data: add --replace to delete it"
+                            + (source.databases().isEmpty()
+                                    ? ". But " + source + " has no keys: check that you have not swapped the addresses"
+                                    : ""));
         } else if (isFresh && groups.size() > 1) {
             requireOneDatabase();
         }
