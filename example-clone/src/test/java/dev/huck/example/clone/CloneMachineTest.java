@@ -215,7 +215,9 @@ class CloneMachineTest {
         assertEquals(
                 Map.of("db0", "keys=2,expires=0,avg_ttl=0,subexpiry=0"),
                 machine.info().get("Keyspace"));
-        assertEquals(Map.of("rdb_changes_since_last_save", "2"), machine.info().get("Persistence"));
+        assertEquals(
+                Map.of("rdb_changes_since_last_save", "2", "async_loading", "0"),
+                machine.info().get("Persistence"));
     }
 
     @Test

@@ -28,8 +28,14 @@ final class ReplicationBacklog {
     /** A reader that is no further behind keeps its bytes when memory is short. */
     private static final int SPARED_CHUNKS = 16;
 
-    /** Appended bytes never change, so a capture shares the chunks. */
-    private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
+    /**
+     * Appended bytes never change, so a capture shares the chunks. The reference is soft, because one write may need the memory
+     * sooner than the node can {@link #reclaim} it. The JVM clears the reference only then, since the node uses it many times a second.
+     */
+    private SoftReference<ArrayDeque<byte[]>> softChunks = new SoftReference<>(new ArrayDeque<>());
+
+    /** Keeps the chunks of a backlog that is so short that the node does not watch it. */
+    private @Nullable ArrayDeque<byte[]> fewChunks;
 
     /**
      * The chunks before {@link #base} that a reader still needs, as after a write that is larger than the backlog. The references are
@@ -169,7 +175,8 @@ final class ReplicationBacklog {
     }
 
     synchronized Captured capture() {
-        Captured captured = new Captured(new Bytes(base, first, end, List.copyOf(chunks)));
+        List<byte[]> chunks = List.copyOf(chunks());
+        Captured captured = new Captured(new Bytes(base, first, end, chunks));
         captures.add(captured);
         return captured;
     }
@@ -177,10 +184,12 @@ final class ReplicationBacklog {
     /** @param size how many bytes the backlog keeps without a reader */
     synchronized void append(ByteBuffer bytes, long size) {
         while (bytes.hasRemaining()) {
+            ArrayDeque<byte[]> chunks = chunks();
             int within = (int) ((end - base) % CHUNK_BYTES);
             if (within == 0) {
                 dropChunksBeforeFirst();
                 chunks.add(new byte[CHUNK_BYTES]);
+                fewChunks = chunks.size() <= SPARED_CHUNKS + 1 ? chunks : null;
             }
             int length = Math.min(bytes.remaining(), CHUNK_BYTES - within);
             bytes.get(chunks.getLast(), within, length);
@@ -191,7 +200,8 @@ final class ReplicationBacklog {
 
     /** Leaves bytes out. No reader can pass the gap, so all earlier bytes are dropped too. */
     synchronized void skip(long bytes) {
-        chunks.clear();
+        softChunks = new SoftReference<>(new ArrayDeque<>());
+        fewChunks = null;
         overflow.clear();
         end += bytes;
         base = end;
@@ -210,11 +220,22 @@ final class ReplicationBacklog {
         }
     }
 
+    /** Call this method before reading an offset, which it changes if the JVM has dropped the chunks. */
+    private ArrayDeque<byte[]> chunks() {
+        ArrayDeque<byte[]> chunks = softChunks.get();
+        while (chunks == null) {
+            skip(0);
+            chunks = softChunks.get();
+        }
+        return chunks;
+    }
+
     private long oldest() {
         return base - (long) overflow.size() * CHUNK_BYTES;
     }
 
     private void dropChunksBeforeFirst() {
+        ArrayDeque<byte[]> chunks = chunks();
         for (; base + CHUNK_BYTES <= first; base += CHUNK_BYTES) {
             overflow.add(new SoftReference<>(chunks.remove()));
         }
@@ -235,13 +256,14 @@ final class ReplicationBacklog {
 
     /** Returns the bytes that {@link #reclaim} frees at least. */
     synchronized long reclaimableBytes() {
-        return (long) Math.max(0, overflow.size() + chunks.size() - 1 - SPARED_CHUNKS) * CHUNK_BYTES;
+        return (long) Math.max(0, chunks().size() + overflow.size() - 1 - SPARED_CHUNKS) * CHUNK_BYTES;
     }
 
     /** Drops all bytes but those of the readers that keep up. */
     synchronized void reclaim() {
         captures.forEach(Captured::dropBytes);
-        first = Math.max(first, base + Math.max(0, chunks.size() - 1L) * CHUNK_BYTES);
+        fewChunks = chunks();
+        first = Math.max(first, base + Math.max(0, fewChunks.size() - 1L) * CHUNK_BYTES);
         dropChunksBeforeFirst();
         while (overflow.size() > SPARED_CHUNKS) {
             overflow.remove();
@@ -250,6 +272,7 @@ final class ReplicationBacklog {
 
     /** Returns null if the backlog lacks the offset. */
     synchronized @Nullable Reader openReader(long offset) {
+        chunks();
         if (offset < oldest() || offset > published) {
             return null;
         }
@@ -268,6 +291,7 @@ final class ReplicationBacklog {
                 throw new InterruptedIOException();
             }
         }
+        ArrayDeque<byte[]> chunks = chunks();
         reader.requireNextBytes();
         if (reader.position == published) {
             return ByteBuffer.allocate(0);
