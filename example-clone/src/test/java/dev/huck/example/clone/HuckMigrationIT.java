@@ -227,6 +227,26 @@ class HuckMigrationIT {
     }
 
     @Test
+    void pauseOfTheClusterDoesNotRestartACopyOfManyShards() throws Exception {
+        try (ClusterProcesses source = start(Engine.HUCK, 1, 3);
+                ClusterProcesses target = start(Engine.HUCK, 1, 0);
+                RespTestClient client = connect(source)) {
+            for (int i = 0; i < 600; i++) { // Each dump exceeds the buffers of its socket.
+                client.call("SETRANGE", "key:" + i, 100_000, "v");
+            }
+            try (BackgroundProgram follow = run(target, "follow", first(source).address())) {
+                follow.awaitText("waiting for the dump");
+                first(target).pause();
+                Thread.sleep(8_000); // A node aborts a dump that has stalled for five seconds, if another one waits.
+                first(target).resume();
+                follow.awaitText("up to date");
+                assertFalse(follow.output().contains("new copy"), follow.output());
+            }
+            assertEquals(600L, first(target).ask("DBSIZE"));
+        }
+    }
+
+    @Test
     void switchRefusesASourceThatIsAStandbyOrHasMovedElsewhere() throws Exception {
         try (ClusterProcesses source = start(Engine.HUCK, 1, 0);
                 ClusterProcesses middle = start(Engine.HUCK, 1, 0);

@@ -3,6 +3,7 @@ package dev.huck.example.clone.migrate;
 import static dev.huck.example.clone.migrate.MigrationProgressPrinter.count;
 
 import dev.huck.example.clone.command.dump.RedisImportCommands;
+import dev.huck.example.clone.command.dump.RunningDump;
 import dev.huck.example.clone.command.dump.StandbyCopy;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -43,6 +45,11 @@ final class FollowAttempt {
 
     /** Why the first group has given up its copy, which no other thread may begin again; guarded by {@link ClusterImport#begin}. */
     private @Nullable MigrationException circle;
+
+    /** A Huck node aborts a stalled dump if a further one waits, so a short pause of the cluster would restart the copy. */
+    private final Semaphore dumpPermits = new Semaphore(RunningDump.MAX_CONCURRENT, true);
+
+    private final Set<Integer> streamsWithPermit = ConcurrentHashMap.newKeySet();
 
     private List<String> identities = List.of();
     private boolean hasRedis8;
@@ -165,10 +172,19 @@ final class FollowAttempt {
         List<ClusterImport.Task> tasks = new ArrayList<>();
         for (int stream = 0; stream < routing.streams(); stream++) {
             readers.add(reader(stream));
-            tasks.add(readers.get(stream)::read);
+            int same = stream;
+            tasks.add(() -> read(same));
         }
         tasks.add(() -> watch(switchOption));
         run.copy(tasks, this::acknowledge, this::reportCopying);
+    }
+
+    private void read(int stream) throws InterruptedException {
+        if (source instanceof HuckSource && !hasDump(stream)) {
+            dumpPermits.acquire();
+            streamsWithPermit.add(stream);
+        }
+        readers.get(stream).read();
     }
 
     /** Ends all threads, after which another attempt may use the same clients. */
@@ -227,6 +243,9 @@ final class FollowAttempt {
                 splitter.keysInTwoSlots(kept).ifPresent(keys -> warnOfSplit(keys, parts));
             }
             run.add(stream, parts, after);
+            if (after != null && streamsWithPermit.remove(stream)) {
+                dumpPermits.release();
+            }
         };
         String identity = identities.get(Math.min(stream, identities.size() - 1));
         return new RedisReplicationReader(

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The permit to send one dump. A dump keeps the old version of all data that changes meanwhile, so a process sends few dumps at a time,
  * and aborts them when its memory is short. Thread-safe.
  */
-final class RunningDump implements AutoCloseable {
-    static final int MAX_CONCURRENT = 2;
+public final class RunningDump implements AutoCloseable {
+    public static final int MAX_CONCURRENT = 2;
 
     /** A client that has read nothing for this long loses its permit to a client that waits. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
