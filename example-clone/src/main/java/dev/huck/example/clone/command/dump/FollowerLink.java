@@ -225,7 +225,8 @@ final class FollowerLink implements RdbSyncCommand.Sender {
                 capabilities.onAcknowledged();
             }
             long now = System.nanoTime();
-            advancedAt = bytes.hasRemaining() ? now : advancedAt;
+            // A long write may exceed the backlog, which keeps its bytes only for a connected follower.
+            advancedAt = bytes.hasRemaining() || start.reader().pollAppended() ? now : advancedAt;
             if (now - advancedAt > STALL_NANOS) {
                 throw new IOException("this replica gets no entries");
             } else if (now - pingedAt > TimeUnit.MILLISECONDS.toNanos(PING_INTERVAL_MILLIS)) {

@@ -95,6 +95,7 @@ final class ReplicationBacklog {
     /** The position of one follower. */
     final class Reader implements AutoCloseable {
         private long position;
+        private long seenEnd;
 
         private Reader(long position) {
             this.position = position;
@@ -123,6 +124,15 @@ final class ReplicationBacklog {
          */
         ByteBuffer next(long timeoutMillis) throws IOException {
             return read(this, timeoutMillis);
+        }
+
+        /** Whether bytes were appended since the last call, even if their write is still running. */
+        boolean pollAppended() {
+            synchronized (ReplicationBacklog.this) {
+                boolean hasGrown = end != seenEnd;
+                seenEnd = end;
+                return hasGrown;
+            }
         }
 
         /** Returns another reader at the same position. */

@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.dump;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,6 +69,14 @@ class ReplicationBacklogTest {
         assertNull(backlog.openReader(10));
         backlog.publish();
         assertEquals(10, readAll(reader).length);
+    }
+
+    @Test
+    void readerSeesThatAnUnfinishedWriteMakesProgress() {
+        ReplicationBacklog.Reader reader = backlog.openReader(0);
+        backlog.append(ByteBuffer.allocate(10), SIZE);
+        assertTrue(reader.pollAppended());
+        assertFalse(reader.pollAppended());
     }
 
     @Test
