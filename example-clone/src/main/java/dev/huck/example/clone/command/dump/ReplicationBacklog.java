@@ -194,11 +194,13 @@ final class ReplicationBacklog {
     /** @param size how many bytes the backlog keeps without a reader */
     synchronized void append(ByteBuffer bytes, long size) {
         while (bytes.hasRemaining()) {
+            // The JVM can't drop the chunks for an allocation while this method refers to them.
+            byte[] allocated = (end - base) % CHUNK_BYTES == 0 ? new byte[CHUNK_BYTES] : null;
             ArrayDeque<byte[]> chunks = chunks();
             int within = (int) ((end - base) % CHUNK_BYTES);
             if (within == 0) {
                 dropChunksBeforeFirst();
-                chunks.add(new byte[CHUNK_BYTES]);
+                chunks.add(allocated == null ? new byte[CHUNK_BYTES] : allocated);
                 fewChunks = chunks.size() <= SPARED_CHUNKS + 1 ? chunks : null;
             }
             int length = Math.min(bytes.remaining(), CHUNK_BYTES - within);
