@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class FollowedLargeValuesIT {
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
+    private static final int HEAP_MEGABYTES = 384;
     private static final int REPETITIONS = 100;
     private static final int VALUE_BYTES = 2 << 20;
     private static final String TAG = "{k}";
@@ -120,6 +121,20 @@ class FollowedLargeValuesIT {
                         .toList());
     }
 
+    @Test
+    @Tag("long")
+    void standbyWithAFullHeapRecoversOnceTheSourceHasDeletedData() throws Exception {
+        followed = node("followed", 0, 2 * HEAP_MEGABYTES);
+        standby = node("standby", 0, HEAP_MEGABYTES / 3);
+        startFollow();
+        for (int i = 0; i < 1_500; i++) {
+            assertEquals("OK", followed.ask("SET", TAG + i, value.substring(0, 100_000)));
+        }
+        follow.awaitText("OOM");
+        deleteCopies(followed);
+        awaitEqualFollowers("the deletion");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 12})
     @Tag("long")
@@ -143,12 +158,13 @@ class FollowedLargeValuesIT {
                 Object[] words = words(write, form);
                 Object expected = send(plain, write, words, form);
                 assertEquals(expected, send(followed, write, words, form), what);
-                if (form == Form.ALONE || random.nextInt(10) == 0) {
+                if ((form == Form.ALONE || random.nextInt(10) == 0) && !hasMuchData()) {
                     awaitEqualFollowers(what);
                 }
                 assertTrue(form != Form.ALONE || copies == countNewCopies(), what + " has dropped the standby");
             }
         }
+        deleteCopies(followed);
         awaitEqualFollowers("the end");
         for (NodeProcess node : List.of(plain, followed, standby)) {
             assertTrue(node.isAlive() && !node.stderr().contains("OutOfMemoryError"), node.stderr());
@@ -157,6 +173,11 @@ class FollowedLargeValuesIT {
         followed.start();
         assertEquals("OK", followed.askWithRetry("SET", TAG + "restarted", 1));
         awaitEqualFollowers("the restart");
+    }
+
+    /** A script may fill the heap further than an import does. */
+    private boolean hasMuchData() throws IOException {
+        return Long.parseLong(followed.info("memory").get("used_memory_dataset")) > HEAP_MEGABYTES * (1L << 20) / 3;
     }
 
     private long countNewCopies() throws IOException {
@@ -168,28 +189,32 @@ class FollowedLargeValuesIT {
 
     private void start(int shards) throws Exception {
         RequiredPrograms.requireRedis88();
-        plain = node("plain", shards);
-        followed = node("followed", shards);
-        standby = node("standby", shards);
-        follow = new BackgroundProgram(folder, Map.of("HUCK_JVM", "-Xmx256m -XX:+UseSerialGC"), new Object[] {
-            BackgroundProgram.CLONE, "follow", followed.address(), "--to", standby.address()
-        });
-        opened.add(follow);
-        followers.add(standby.port());
+        plain = node("plain", shards, HEAP_MEGABYTES);
+        followed = node("followed", shards, HEAP_MEGABYTES);
+        standby = node("standby", shards, HEAP_MEGABYTES);
+        startFollow();
         if (shards == 0) {
             ReferenceRedisServer redis = new ReferenceRedisServer(
                     folder, "--propagation-error-behavior", "panic", "--replicaof", "127.0.0.1", "" + followed.port());
             opened.add(redis);
             followers.add(redis.port());
         }
+    }
+
+    private void startFollow() throws Exception {
+        follow = new BackgroundProgram(folder, Map.of("HUCK_JVM", "-Xmx256m -XX:+UseSerialGC"), new Object[] {
+            BackgroundProgram.CLONE, "follow", followed.address(), "--to", standby.address()
+        });
+        opened.add(follow);
+        followers.add(standby.port());
         follow.awaitText("up to date");
     }
 
-    private NodeProcess node(String name, int shards) throws Exception {
+    private NodeProcess node(String name, int shards, int megabytes) throws Exception {
         ClusterProcesses cluster =
                 ClusterProcesses.withStableLeader(Files.createDirectory(folder.resolve(name)), "--durability", "low");
         opened.add(cluster);
-        cluster.jvm("-Xmx384m -XX:TieredStopAtLevel=4");
+        cluster.jvm("-Xmx" + megabytes + "m");
         NodeProcess node = shards == 0 ? cluster.add() : cluster.add("--shards", "" + shards);
         Await.until(
                 name + " is ready",
@@ -238,14 +263,18 @@ class FollowedLargeValuesIT {
         return true;
     }
 
+    private static void deleteCopies(NodeProcess node) throws IOException {
+        for (Object key : (List<?>) node.ask("KEYS", TAG + "*")) {
+            if (!key.toString().startsWith(ORIGINAL)) {
+                node.ask("DEL", key);
+            }
+        }
+    }
+
     /** Gives a write fresh copies of its keys, and returns a summary of its replies. */
     private Object send(NodeProcess node, SampleWrite write, Object[] words, Form form) throws Exception {
+        deleteCopies(node);
         try (RespTestClient client = new RespTestClient("127.0.0.1", node.port(), 120_000)) {
-            for (Object key : (List<?>) client.call("KEYS", TAG + "*")) {
-                if (!key.toString().startsWith(ORIGINAL)) {
-                    client.call("DEL", key);
-                }
-            }
             for (String word : write.words()) {
                 Await.until("a copy", () -> client.call("COPY", ORIGINAL + word, TAG + word) instanceof Long);
             }

@@ -58,6 +58,11 @@ final class ClusterImport {
         }
     }
 
+    /** See {@link RedisImportSession#onFullHeap}. */
+    void onFullHeap(Runnable check) {
+        sessions.forEach(session -> session.onFullHeap(check));
+    }
+
     /** Sets what {@link #begin} does. */
     void beginWith(Beginning inEachGroup) {
         beginning = inEachGroup;

@@ -75,6 +75,11 @@ final class FollowAttempt {
         run = new ClusterImport(groups, routing);
     }
 
+    /** See {@link RedisImportSession#onFullHeap}. */
+    void onFullHeap(Runnable check) {
+        run.onFullHeap(check);
+    }
+
     /** Copies everything. The cluster stays as it is until the source sends data. */
     void beginWithFirstCommand(List<RedisImportStatus> statuses, SourceRecord record, boolean replaces) {
         inspect(statuses, record);

@@ -25,6 +25,7 @@ final class LiveRedisImporter {
     private final Supplier<CommandTable> commands;
     private final MigrationProgressPrinter printer;
     private final StreamRouting routing;
+    private final FullHeapCheck fullHeap;
 
     /** Whether {@code --replace} was given, and has not yet brought a whole copy. */
     private boolean isReplacing;
@@ -53,6 +54,7 @@ final class LiveRedisImporter {
         this.printer = printer;
         isReplacing = existingData == ExistingDataPolicy.REPLACE;
         routing = StreamRouting.of(source, groups.size() - 1);
+        fullHeap = new FullHeapCheck(source, groups.get(0));
     }
 
     void run() throws InterruptedException {
@@ -118,6 +120,8 @@ final class LiveRedisImporter {
         broken.removeIf(failed::hasDump);
         if (reason.stream >= 0) {
             broken.add(reason.stream);
+        } else if (reason.stream == NewCopyException.ALL_STREAMS) {
+            IntStream.range(0, routing.streams()).forEach(broken::add);
         }
     }
 
@@ -156,6 +160,7 @@ final class LiveRedisImporter {
             requireOneDatabase();
         }
         FollowAttempt attempt = new FollowAttempt(source, groups, routing, commands, printer, attempts++);
+        attempt.onFullHeap(fullHeap);
         if (isFresh) {
             attempt.beginWithFirstCommand(statuses, record, replaces);
         } else {

@@ -4,7 +4,10 @@ package dev.huck.example.clone.migrate;
 final class NewCopyException extends MigrationException {
     private static final long serialVersionUID = 1;
 
-    /** The number of the source's stream that can't be continued; -1 if each of them may be. */
+    /** Stands for all streams of the source. */
+    static final int ALL_STREAMS = -2;
+
+    /** The number of the source's stream that can't be continued, or {@link #ALL_STREAMS}; -1 if each of them may be. */
     final int stream;
 
     NewCopyException(int stream, String message) {

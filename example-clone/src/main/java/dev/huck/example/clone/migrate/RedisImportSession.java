@@ -23,7 +23,7 @@ final class RedisImportSession {
     private static final int MAX_IN_FLIGHT = 16;
 
     /** A heap may be full for a moment, such as during a snapshot, which is not worth the old copy. */
-    private static final Duration FULL_HEAP_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration FULL_HEAP_TIMEOUT = Duration.ofSeconds(3);
 
     /** The action to take if the cluster already has data. */
     enum ExistingDataPolicy {
@@ -46,11 +46,18 @@ final class RedisImportSession {
     /** Whether this run loads a new copy that is not yet complete, for which the cluster may drop its old one. */
     private boolean isLoadingCopy;
 
+    private Runnable fullHeapCheck = () -> {};
+
     /** @param stream the source's stream that needs a new copy if the group refuses a step */
     RedisImportSession(MigrationTargetClient cluster, String idPrefix, int stream) {
         this.stream = stream;
         this.id = idPrefix + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         this.cluster = cluster;
+    }
+
+    /** Sets what runs before each retry of a step for which the cluster's heap has long been too full. It may throw. */
+    void onFullHeap(Runnable check) {
+        fullHeapCheck = check;
     }
 
     private RedisImportStatus fetchStatus() throws IOException {
@@ -124,9 +131,13 @@ final class RedisImportSession {
             try {
                 send(batches.subList((int) (step - before), batches.size()));
             } catch (IOException e) {
-                if (isLoadingCopy && isOutOfMemory(e) && System.nanoTime() - start > FULL_HEAP_PATIENCE.toNanos()) {
-                    cluster.call(
-                            "IMPORT", "FLUSH", id); // Drops the old copy, and keeps what has arrived of the new one.
+                long waited = System.nanoTime() - start;
+                if (isLoadingCopy && isOutOfMemory(e) && waited > FULL_HEAP_TIMEOUT.toNanos()) {
+                    // The flush drops the old copy, and keeps what has arrived of the new one.
+                    cluster.call("IMPORT", "FLUSH", id);
+                }
+                if (isOutOfMemory(e) && waited > 2 * FULL_HEAP_TIMEOUT.toNanos()) {
+                    fullHeapCheck.run();
                 }
                 throw e;
             } catch (MigrationException e) {
