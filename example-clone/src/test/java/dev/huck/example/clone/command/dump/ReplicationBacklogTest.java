@@ -37,7 +37,7 @@ class ReplicationBacklogTest {
     private static byte[] readAll(ReplicationBacklog.Reader reader) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (ByteBuffer next = reader.next(0); next.hasRemaining(); next = reader.next(0)) {
-            all.write(next.array(), next.position(), next.remaining());
+            all.write(next.array(), next.arrayOffset() + next.position(), next.remaining());
         }
         return all.toByteArray();
     }

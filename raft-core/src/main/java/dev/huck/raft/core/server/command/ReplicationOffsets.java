@@ -34,9 +34,10 @@ record ReplicationOffsets(@Nullable String id, long offset, List<Replica> replic
     static ReplicationOffsets of(GroupChannel client, ReplicationRole role, long index) {
         ReplicationInfo stream = streamAt(client);
         long offset = stream == null ? index : stream.offset();
+        // At a shard's port, the index belongs to another group than the members' indexes.
         long newest = role.replicas().stream()
                 .mapToLong(RedisTopology.TopologyNode::applied)
-                .reduce(index, Math::max);
+                .reduce(client.clusterNode() == null ? index : 0, Math::max);
         Stream<Replica> members = role.replicas().stream()
                 .map(node -> new Replica(
                         node.host(),
