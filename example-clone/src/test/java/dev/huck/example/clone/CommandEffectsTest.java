@@ -42,7 +42,7 @@ class CommandEffectsTest {
         }
     }
 
-    private static byte[] joined(List<ByteBuffer> pieces) {
+    static byte[] joined(List<ByteBuffer> pieces) {
         ByteBuffer all = ByteBuffer.allocate(
                 pieces.stream().mapToInt(ByteBuffer::remaining).sum());
         pieces.forEach(piece -> all.put(piece.duplicate()));

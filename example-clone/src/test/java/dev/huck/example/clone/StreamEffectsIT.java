@@ -59,7 +59,8 @@ class StreamEffectsIT {
 
             @Override
             public void add(int database, String name, List<List<ByteBuffer>> arguments) {
-                throw new AssertionError("a long value in an effect: " + name);
+                effects.add(Command.of(
+                        name, arguments.stream().map(CommandEffectsTest::joined).toArray()));
             }
 
             @Override

@@ -83,14 +83,19 @@ class HeapMonitorTest {
 
         @Override
         public void reclaimMemory() {
-            heap.alive -= cached;
-            heap.garbage += cached;
+            long alive = heap.alive;
+            long garbage = heap.garbage;
+            heap.alive = alive - cached;
+            heap.garbage = garbage + cached;
             cached = 0;
         }
     }
 
     private final CachingMachine cache = new CachingMachine();
+
+    @SuppressWarnings("UnnecessaryLambda") // the monitor refers to it weakly
     private final Supplier<Machine> group = () -> cache;
+
     private final FakeHeap heap = new FakeHeap();
     private final ManualEventThread thread = new ManualEventThread();
     private final HeapMonitor watch = new HeapMonitor(heap, thread, this::now);
