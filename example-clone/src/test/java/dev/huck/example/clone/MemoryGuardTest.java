@@ -54,7 +54,7 @@ class MemoryGuardTest {
         for (String cleanup : List.of("DEL hash stream", "FLUSHALL", "PING")) {
             Result reply = own.send("EVAL", script, 0, "x".repeat(530_000));
             assertTrue(reply.toString().contains("twice their length"), reply.toString());
-            assertEquals(48, large.database().estimatedBytes() / 530_000, 1);
+            assertEquals(48.0, large.database().estimatedBytes() / 530_000.0, 1.5);
             IntStream.rangeClosed(1, cleanup.startsWith("DEL") ? 100 : 0).forEach(i -> own.send("DEL", i));
             own.line(cleanup);
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Durability;
@@ -83,6 +84,15 @@ class ReplicationCommandsTest {
                 "the backlog drops the start",
                 () -> !cluster.send("SET", "large", "x".repeat(70_000)).isError()
                         && psync(start[1], offset).startsWith("FULLRESYNC"));
+    }
+
+    @Test
+    void repliesShowTheRealSizeOfTheBacklog() throws Exception {
+        cluster.send("config-set", ReplicatedSettings.HEAP_SIZE, 800 << 20);
+        assertEquals(
+                "[OK, OK limited to 104857600 bytes, an eighth of the heap]",
+                send("REPLICATION BACKLOG 100mb", "REPLICATION BACKLOG 1gb"));
+        assertTrue(send("REPLICATION STATUS").contains("backlog-size, 104857600, backlog-size-requested, 1073741824"));
     }
 
     @Test

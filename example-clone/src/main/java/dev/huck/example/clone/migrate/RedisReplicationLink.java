@@ -54,7 +54,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     private final ReplicationListener receiver;
     private final LongSupplier applied;
     private volatile boolean isStreaming;
-    private volatile @Nullable Socket connected;
+    private volatile @Nullable Socket openSocket;
     private String identity = "";
 
     /**
@@ -102,7 +102,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
     @Override
     protected void connect() throws IOException {
         super.connect();
-        connected = socket;
+        openSocket = socket;
         replyParser = new ReplyParser(inputStream) {
             @Override
             // The library calls this overload only to read replicated commands.
@@ -144,7 +144,7 @@ final class RedisReplicationLink extends RedisSocketReplicator {
 
     /** Makes {@link #open} fail at once, whereas the library's {@code close} waits for the next command. Thread-safe. */
     void abort() {
-        Socket current = connected;
+        Socket current = openSocket;
         try {
             if (current != null) {
                 current.close();

@@ -12,6 +12,7 @@ enum RedisFeature {
     RELEASED_ENTRIES(RdbFormat.REDIS_8_8, "stream entries released by XNACK, which need Redis 8.8");
 
     /** A server that loads a dump of this format has the feature's data types. */
+    @SuppressWarnings("ImmutableEnumChecker") // a record of primitives
     final RdbFormat format;
 
     final String description;

@@ -177,7 +177,9 @@ public final class ReplicationCommands {
         fields.put("moved-to", readOnly.movedTo());
         fields.put("is-standby", imports.isActive() ? 1 : 0);
         fields.put(BACKLOG_SIZE, stream.ownBacklogBytes());
-        fields.put("backlog-size-requested", stream.requestedBacklogBytes());
+        if (stream.backlogBytes() != stream.requestedBacklogBytes()) {
+            fields.put("backlog-size-requested", stream.requestedBacklogBytes());
+        }
         reply.value(fields);
     }
 

@@ -93,11 +93,12 @@ public record Member(
          *
          * @param protocolMax newest protocol version that it may announce; 0 for the newest that this build knows
          * @param machine the state machine's versions
-         * @param inUse the version of the state machine's commands in use. A node that is restricted to an older
-         *     protocol may have to be downgraded to an older build, so it keeps this version from rising too
+         * @param inUse the version of the state machine's commands in use. A node that is restricted to a
+         *     protocol may have to be downgraded to an older build, so it keeps this version from rising too. That
+         *     includes the newest protocol, which an older build may speak too
          */
         public static SupportedVersions of(int protocolMax, VersionRange machine, int inUse) {
-            boolean mayDowngrade = protocolMax != 0 && protocolMax < NEWEST_PROTOCOL;
+            boolean mayDowngrade = protocolMax != 0 && protocolMax <= NEWEST_PROTOCOL;
             return new SupportedVersions(
                     1,
                     mayDowngrade ? protocolMax : NEWEST_PROTOCOL,
