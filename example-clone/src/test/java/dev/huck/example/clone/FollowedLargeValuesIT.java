@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,7 @@ import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -171,7 +173,11 @@ class FollowedLargeValuesIT {
         }
         followed.kill();
         followed.start();
-        assertEquals("OK", followed.askWithRetry("SET", TAG + "restarted", 1));
+        // The replay repeats the slow transactions and scripts since the last snapshot.
+        await().atMost(Duration.ofMinutes(5))
+                .ignoreExceptions()
+                .until(() -> !followed.isAlive() || "OK".equals(followed.ask("SET", TAG + "restarted", 1)));
+        assertTrue(followed.isAlive(), followed.stderr());
         awaitEqualFollowers("the restart");
     }
 
