@@ -8,6 +8,7 @@ import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.RedisImportProgress;
 import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.dump.ReplicationStream;
+import dev.huck.example.clone.command.dump.StandbyCopy;
 import dev.huck.example.clone.command.geo.GeoCommands;
 import dev.huck.example.clone.command.geo.GeoSearchCommands;
 import dev.huck.example.clone.command.hash.HashCommands;
@@ -408,12 +409,21 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
 
     private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {
         CommandEffects effects = new CommandEffects(database, scripts);
+        StandbyCopy copy = imports.copy();
         CommandTable.Builder table = CommandTable.builder().around(handler -> {
             WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
-            return stream.around(database.crossSlotCheck()
-                    .around(imports.copy().around(readOnly.around(eviction.around(growth.around(notifying))))));
+            WriteHandler admitted = eviction.around(growth.around(notifying));
+            WriteHandler restricted = copy.around(readOnly.around(admitted));
+            // The usual write passes one check in place of two wrappers.
+            return stream.around(database.crossSlotCheck().around((context, command, reply) -> {
+                if (readOnly.isOn() || copy.state() != StandbyCopy.State.NONE) {
+                    restricted.run(context, command, reply);
+                } else {
+                    admitted.run(context, command, reply);
+                }
+            }));
         });
-        table.aroundReads(imports.copy()::aroundRead);
+        table.aroundReads(copy::aroundRead);
         new DatabaseCommands(database, readyKeys).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);

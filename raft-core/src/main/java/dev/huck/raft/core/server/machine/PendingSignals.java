@@ -123,6 +123,9 @@ public final class PendingSignals {
     }
 
     void clear() {
+        if (byNumber.isEmpty()) {
+            return; // Most commands send no signal.
+        }
         // Clearing a whole map takes as long as the map has ever been large.
         byNumber.forEach(known -> bySignal.remove(known.signal));
         byNumber.clear();
