@@ -82,7 +82,8 @@ final class FollowerCapabilities {
             return ofData;
         } else if (handshake.valkeyMajorVersion() > 0) {
             if (needed != null && !has(needed)) {
-                throw new CommandException("ERR this Valkey can't follow: the cluster has " + needed.description);
+                throw new CommandException("ERR this Valkey can't follow: the cluster has " + needed.description
+                        + ". Delete that data, or follow with such a server");
             }
             return needed == null ? ofData : RdbFormat.VALKEY_9;
         }
@@ -92,7 +93,7 @@ final class FollowerCapabilities {
         if (isTested && failedAt != null && System.nanoTime() - failedAt < RETRY_NANOS) {
             throw new CommandException(
                     "ERR this Redis has not loaded its last dump, and may be too old: the cluster has "
-                            + describe(version));
+                            + describe(version) + ". Upgrade this Redis, or delete that data");
         }
         provenVersion = isTested ? version : provenVersion;
         return version == RdbFormat.REDIS_7_0.version() && !handshake.isRedis8()

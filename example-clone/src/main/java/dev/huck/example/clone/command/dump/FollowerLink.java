@@ -91,7 +91,7 @@ final class FollowerLink implements RdbSyncCommand.Sender {
     @Override
     public void send(Node replica, RdbDownloadStream download) throws IOException {
         if (!LINKS.tryAcquire()) {
-            throw new CommandException("this node has " + MAX_LINKS + " followers already");
+            throw new CommandException("this node has " + MAX_LINKS + " followers already: follow another node");
         }
         try {
             download.enableKeepAlive();
@@ -129,7 +129,7 @@ final class FollowerLink implements RdbSyncCommand.Sender {
             download.keepAlive();
             LockSupport.parkNanos(START_POLL_NANOS);
         }
-        throw new CommandException("CLUSTERDOWN the cluster has not started its replication stream");
+        throw new CommandException("CLUSTERDOWN the cluster has not started its replication stream; try again");
     }
 
     private void follow(Node replica, RdbDownloadStream download, ConnectedFollowers.Entry entry) throws IOException {
@@ -184,7 +184,7 @@ final class FollowerLink implements RdbSyncCommand.Sender {
                             replica, state -> Optional.ofNullable(state.stream().backlog())
                                     .flatMap(backlog -> Start.at(state, backlog, backlog.end()))
                                     .map(start -> new Captured(start, state.capture(permit))))
-                    .orElseThrow(() -> new CommandException("the stream has just ended"));
+                    .orElseThrow(() -> new CommandException("the replication stream has just ended; try again"));
             Start start = captured.start();
             try (CapturedDump dump = captured.dump()) {
                 RdbFormat format = capabilities.chooseFormat(dump.oldestFormat(), lacked);

@@ -131,7 +131,7 @@ public final class StreamCommands {
         database.store(context, key, old, KIND, stream.content());
     }
 
-    /** Stores a stream whose {@linkplain StreamValue#scheduleAt schedule} has changed, which is no change of the key for clients. */
+    /** Stores a stream whose {@linkplain StreamValue#scheduleAt schedule} has changed. Clients do not see the key as modified. */
     void storeSchedule(byte[] key, StoredValue old, StreamValue stream) {
         database.open(database.selected()).update(key, old, stream.content());
     }
