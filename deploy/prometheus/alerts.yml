@@ -36,6 +36,14 @@ groups:
           summary: "the group {{ $labels.group }} would not survive the loss of one zone"
           description: "Run nodes in three zones, and then RAFT GROUP REBALANCE. A group that was placed by hand needs RAFT GROUP PLACE."
 
+      - alert: HuckProblem
+        expr: max without (instance) (huck_problems{kind!="down"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the cluster has a problem of the kind {{ $labels.kind }}"
+          description: "RAFT HEALTH and the status page name the node, and say what to do."
+
       - alert: HuckReplicaUnhealthy
         expr: huck_group_healthy == 0
         for: 15m

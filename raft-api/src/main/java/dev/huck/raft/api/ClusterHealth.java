@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,12 +14,25 @@ import java.util.stream.Collectors;
  *
  * @param nodes the members, by zone and then by id
  * @param groups {@link Groups#DEFAULT}, and then the other groups by name
+ * @param problems the problems of all nodes that respond and of the links between them, and the nodes that are down; the
+ *     worst first, and empty when all is well
  */
-public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups) {
+public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, List<NodeProblem> problems) {
     /** Makes immutable copies of the lists. */
     public ClusterHealth {
         nodes = List.copyOf(nodes);
         groups = List.copyOf(groups);
+        problems = List.copyOf(problems);
+    }
+
+    /**
+     * Creates the health of a cluster whose nodes have no problems.
+     *
+     * @param nodes the members
+     * @param groups the groups
+     */
+    public ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups) {
+        this(nodes, groups, List.of());
     }
 
     /**
@@ -29,8 +43,55 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups) {
      * @param zone see {@link Options#zone}
      * @param leaderPriority see {@link Options#leaderPriority}
      * @param isUp whether the node responds
+     * @param details empty if the node does not respond, or runs an earlier release
+     * @param unreached the ids of the running nodes with which this one can't exchange messages of every size
      */
-    public record NodeHealth(String id, String address, Optional<String> zone, int leaderPriority, boolean isUp) {}
+    public record NodeHealth(
+            String id,
+            String address,
+            Optional<String> zone,
+            int leaderPriority,
+            boolean isUp,
+            Optional<NodeDetails> details,
+            List<String> unreached) {
+        /** Makes an immutable copy of the list. */
+        public NodeHealth {
+            unreached = List.copyOf(unreached);
+        }
+
+        /**
+         * Creates a member without details, which reaches all others.
+         *
+         * @param id the node's id
+         * @param address the node's address
+         * @param zone see {@link Options#zone}
+         * @param leaderPriority see {@link Options#leaderPriority}
+         * @param isUp whether the node responds
+         */
+        public NodeHealth(String id, String address, Optional<String> zone, int leaderPriority, boolean isUp) {
+            this(id, address, zone, leaderPriority, isUp, Optional.empty(), List.of());
+        }
+    }
+
+    /**
+     * What a node tells about its process and its capacity. A size is 0 if it is unknown.
+     *
+     * @param version the version of the node's program
+     * @param uptime the time since the node's start
+     * @param heapUsedBytes the Java heap in use, including garbage
+     * @param heapMaxBytes the maximum size of the Java heap
+     * @param diskUsedBytes the size of the node's directory
+     * @param diskFreeBytes the free space on the disk of that directory
+     * @param diskTotalBytes the size of that disk
+     */
+    public record NodeDetails(
+            String version,
+            Duration uptime,
+            long heapUsedBytes,
+            long heapMaxBytes,
+            long diskUsedBytes,
+            long diskFreeBytes,
+            long diskTotalBytes) {}
 
     /** What can be wrong with a group, the worst first. */
     public enum Problem {

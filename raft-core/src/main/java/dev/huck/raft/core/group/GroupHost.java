@@ -54,6 +54,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     private volatile List<String> folders = List.of();
     private volatile @Nullable HealthPoller poller;
     private volatile boolean isStopped;
+    private long startedAt;
 
     /**
      * Connects this host to its node, before the node accepts clients.
@@ -67,6 +68,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
                 attached.engine().maxReplicasPerNode());
         folders = attached.environment().replicaFolders();
         node = attached;
+        startedAt = attached.environment().nanoTime();
         attached.resources().replay().add(this::haveReplicasReplayed);
         GroupMonitor created = new GroupMonitor(this, attached, folders);
         attached.resources().metrics().setGroupFigures(created::figures);
@@ -128,7 +130,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         GroupNode started = node;
         if (poller == null && started != null && !isStopped) {
             HealthPoller created = new HealthPoller(
-                    new PolledNode(this, started, events),
+                    new PolledNode(this, started, events, startedAt),
                     started.environment().newThread("health"),
                     started.environment().wallNanos());
             started.home().stopped().whenComplete((done, failure) -> created.close());

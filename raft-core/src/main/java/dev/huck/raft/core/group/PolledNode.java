@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.ClusterHealth;
+import dev.huck.raft.api.ClusterHealth.NodeDetails;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.MemberInfo;
@@ -9,9 +10,13 @@ import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.group.health.GroupEventLog;
 import dev.huck.raft.core.group.health.HealthPoller;
+import dev.huck.raft.core.group.health.NodeReport;
 import dev.huck.raft.core.group.health.ReplicaState;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.env.DiskSpace;
+import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.command.ReadinessCheck;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Connects the {@link HealthPoller} to its node. */
-record PolledNode(GroupHost host, GroupNode node, GroupEventLog events) implements HealthPoller.LocalNode {
+record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long startedAt)
+        implements HealthPoller.LocalNode {
     @Override
     public long nanoTime() {
         return node.environment().nanoTime();
@@ -46,9 +52,28 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events) implemen
         return host.directory();
     }
 
-    /** Does not use the directory, which a restarted node lacks until the default group has a leader. */
     @Override
-    public List<ReplicaState> replicas() {
+    public NodeReport report() {
+        return new NodeReport(replicas(), details(), node.resources().problems().find(status().id()));
+    }
+
+    private NodeDetails details() {
+        DiskSpace disk = node.resources().space().space().orElse(new DiskSpace(0, 0, 0));
+        // A simulated node has no heap of its own, and its frames must not depend on the real one.
+        boolean hasHeap = node.resources().heap() != null;
+        Runtime runtime = Runtime.getRuntime();
+        return new NodeDetails(
+                node.options().programVersion().orElseGet(BuiltInCommands::version),
+                Duration.ofNanos(nanoTime() - startedAt),
+                hasHeap ? runtime.totalMemory() - runtime.freeMemory() : 0,
+                hasHeap ? runtime.maxMemory() : 0,
+                disk.used(),
+                disk.free(),
+                disk.total());
+    }
+
+    /** Does not use the directory, which a restarted node lacks until the default group has a leader. */
+    private List<ReplicaState> replicas() {
         List<ReplicaState> states = new ArrayList<>();
         states.add(stateOf(0, Groups.DEFAULT, node.home()));
         host.runningReplicas()

@@ -5,6 +5,7 @@ import dev.huck.raft.api.ClusterHealth.GroupHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.group.GroupMonitor;
 import dev.huck.raft.core.group.ReplicaReport;
@@ -127,7 +128,22 @@ final class GroupMetricsCatalog {
         return List.of(
                 problem(groups, Problem.UNAVAILABLE, "Whether the group has no leader with a quorum."),
                 problem(groups, Problem.UNDER_REPLICATED, "Whether the group has fewer healthy voters than it should."),
-                problem(groups, Problem.NOT_SPREAD, "Whether the group would lose its majority with one zone."));
+                problem(groups, Problem.NOT_SPREAD, "Whether the group would lose its majority with one zone."),
+                new Metric(
+                        "huck_problems",
+                        Metric.Type.GAUGE,
+                        "The problems of the cluster's nodes and links that RAFT HEALTH lists, by kind.",
+                        health == null ? List.of() : countByKind(health.problems())));
+    }
+
+    private static List<Sample> countByKind(List<NodeProblem> problems) {
+        List<Sample> samples = new ArrayList<>();
+        for (NodeProblem.Kind kind : NodeProblem.Kind.values()) {
+            long count =
+                    problems.stream().filter(problem -> problem.kind() == kind).count();
+            samples.add(new Sample(Map.of("kind", kind.label()), (double) count, List.of()));
+        }
+        return samples;
     }
 
     private static Metric problem(List<GroupHealth> groups, Problem problem, String help) {

@@ -2,6 +2,7 @@ package dev.huck.service.http.page;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.huck.raft.api.ClusterHealth;
+import dev.huck.raft.api.NodeProblem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,19 @@ final class ClusterHealthJson {
             json.writeStringField("id", node.id());
             json.writeStringField("zone", node.zone().orElse(""));
             json.writeBooleanField("up", node.isUp());
+            writeStrings(json, "unreached", node.unreached());
+            if (node.details().isPresent()) {
+                writeDetails(json, node.details().get());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("problems");
+        for (NodeProblem problem : health.problems()) {
+            json.writeStartObject();
+            json.writeStringField("kind", problem.kind().label());
+            json.writeStringField("node", problem.node());
+            json.writeStringField("text", problem.description());
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -45,6 +59,16 @@ final class ClusterHealthJson {
         }
         json.writeEndArray();
         json.writeEndObject();
+    }
+
+    private static void writeDetails(JsonGenerator json, ClusterHealth.NodeDetails details) throws IOException {
+        json.writeStringField("version", details.version());
+        json.writeNumberField("uptime_seconds", details.uptime().toSeconds());
+        json.writeNumberField("heap_used_bytes", details.heapUsedBytes());
+        json.writeNumberField("heap_max_bytes", details.heapMaxBytes());
+        json.writeNumberField("disk_used_bytes", details.diskUsedBytes());
+        json.writeNumberField("disk_free_bytes", details.diskFreeBytes());
+        json.writeNumberField("disk_total_bytes", details.diskTotalBytes());
     }
 
     static void writeStrings(JsonGenerator json, String name, List<String> values) throws IOException {

@@ -6,6 +6,7 @@ import dev.huck.raft.api.ClusterHealth.NodeHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.core.group.health.ReplicaState.Condition;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -31,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 record HealthEvaluator(
         GroupDirectory directory,
         List<MemberInfo> members,
-        Map<String, List<ReplicaState>> replies,
+        Map<String, NodeReport> replies,
         Set<String> olderNodes,
         Set<String> overdue) {
 
     ClusterHealth evaluate() {
         Map<Long, Map<String, ReplicaState>> byGroup = new TreeMap<>();
-        replies.forEach((node, replicas) ->
-                replicas.forEach(replica -> byGroup.computeIfAbsent(replica.groupId(), id -> new TreeMap<>())
+        replies.forEach((node, report) -> report.replicas()
+                .forEach(replica -> byGroup.computeIfAbsent(replica.groupId(), id -> new TreeMap<>())
                         .put(node, replica)));
 
         Map<String, GroupHealth> others = new TreeMap<>();
@@ -59,7 +60,30 @@ record HealthEvaluator(
         List<GroupHealth> groups = new ArrayList<>();
         groups.add(group(Groups.DEFAULT, null, voters, byGroup.getOrDefault(0L, Map.of())));
         groups.addAll(others.values());
-        return new ClusterHealth(nodes(), groups);
+        return new ClusterHealth(nodes(), groups, problems());
+    }
+
+    /** Several nodes may report the same problem of one node, whose own description is preferred. */
+    private List<NodeProblem> problems() {
+        Map<NodeProblem, NodeProblem> found =
+                new TreeMap<>(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
+        for (MemberInfo member : members) {
+            for (NodeProblem problem :
+                    replies.getOrDefault(member.id(), NodeReport.EMPTY).problems()) {
+                if (problem.node().equals(member.id()) || !found.containsKey(problem)) {
+                    found.put(problem, problem);
+                }
+            }
+            if (!isUp(member.id())) {
+                NodeProblem down = new NodeProblem(
+                        NodeProblem.Kind.DOWN,
+                        member.id(),
+                        "Node " + member.id() + " at " + member.address()
+                                + " does not respond: start it, or check its network.");
+                found.put(down, down);
+            }
+        }
+        return List.copyOf(found.values());
     }
 
     private List<NodeHealth> nodes() {
@@ -68,7 +92,13 @@ record HealthEvaluator(
             NodeAttributes attributes = directory.attributesOf(member.id());
             Optional<String> zone = Optional.of(attributes.zone()).filter(name -> !name.isEmpty());
             nodes.add(new NodeHealth(
-                    member.id(), member.address(), zone, attributes.leaderPriority(), isUp(member.id())));
+                    member.id(),
+                    member.address(),
+                    zone,
+                    attributes.leaderPriority(),
+                    isUp(member.id()),
+                    Optional.ofNullable(replies.get(member.id())).map(NodeReport::details),
+                    List.of()));
         }
         nodes.sort(Comparator.comparing((NodeHealth node) -> node.zone().orElse(""))
                 .thenComparing(NodeHealth::id));

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.group.health;
 
+import dev.huck.raft.api.ClusterHealth.NodeDetails;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.model.entry.Checksums;
 import java.io.ByteArrayInputStream;
@@ -9,20 +11,24 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for the states of a node's replicas, or the reply. The components follow the header of {@link GroupFrames} in their
- * order, and a CRC32C ends the frame. A later version may append fields before the checksum.
+ * A request for a node's report, or the reply. The components follow the header of {@link GroupFrames} in their
+ * order, and a CRC32C ends the frame. A later version may append fields before the checksum. The frames of earlier releases end after the
+ * replicas.
  *
  * @param poll chosen by the requester, and repeated in the reply
  * @param storeId the sender's store id in the default group
  * @param address the sender's host:port
- * @param replicas empty in a request
+ * @param report empty in a request
  */
-record HealthFrame(long clusterId, Type type, long poll, long storeId, String address, List<ReplicaState> replicas) {
+record HealthFrame(long clusterId, Type type, long poll, long storeId, String address, NodeReport report) {
+    private static final int MAX_TEXT_LENGTH = 1_000;
     private static final List<Type> TYPES = List.of(Type.values());
     private static final List<ReplicaState.Condition> CONDITIONS = List.of(ReplicaState.Condition.values());
 
@@ -44,15 +50,40 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
             out.writeLong(poll);
             out.writeLong(storeId);
             out.writeUTF(address);
-            out.writeInt(replicas.size());
-            for (ReplicaState replica : replicas) {
-                write(out, replica);
-            }
+            write(out, report);
             out.writeInt(0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return Checksums.putTrailer(bytes.toByteArray());
+    }
+
+    private static void write(DataOutputStream out, NodeReport report) throws IOException {
+        out.writeInt(report.replicas().size());
+        for (ReplicaState replica : report.replicas()) {
+            write(out, replica);
+        }
+        NodeDetails details = report.details();
+        if (details == null) {
+            return;
+        }
+        out.writeUTF(abbreviate(details.version()));
+        out.writeLong(details.uptime().toMillis());
+        out.writeLong(details.heapUsedBytes());
+        out.writeLong(details.heapMaxBytes());
+        out.writeLong(details.diskUsedBytes());
+        out.writeLong(details.diskFreeBytes());
+        out.writeLong(details.diskTotalBytes());
+        out.writeInt(report.problems().size());
+        for (NodeProblem problem : report.problems()) {
+            out.writeUTF(problem.kind().label());
+            out.writeUTF(problem.node());
+            out.writeUTF(abbreviate(problem.description()));
+        }
+    }
+
+    private static String abbreviate(String text) {
+        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 
     private static void write(DataOutputStream out, ReplicaState replica) throws IOException {
@@ -82,14 +113,40 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
             long poll = in.readLong();
             long storeId = in.readLong();
             String address = in.readUTF();
-            List<ReplicaState> replicas = new ArrayList<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                replicas.add(readReplica(in));
-            }
-            return new HealthFrame(clusterId, type, poll, storeId, address, replicas);
+            return new HealthFrame(clusterId, type, poll, storeId, address, readReport(in));
         } catch (IOException malformed) {
             return null;
         }
+    }
+
+    private static NodeReport readReport(DataInputStream in) throws IOException {
+        List<ReplicaState> replicas = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            replicas.add(readReplica(in));
+        }
+        if (in.available() == 0) {
+            return NodeReport.of(replicas);
+        }
+        NodeDetails details = new NodeDetails(
+                in.readUTF(),
+                Duration.ofMillis(in.readLong()),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong());
+        List<NodeProblem> problems = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            problems.add(new NodeProblem(kindOf(in.readUTF()), in.readUTF(), in.readUTF()));
+        }
+        return new NodeReport(replicas, details, problems);
+    }
+
+    private static NodeProblem.Kind kindOf(String label) {
+        return Arrays.stream(NodeProblem.Kind.values())
+                .filter(kind -> kind.label().equals(label))
+                .findAny()
+                .orElse(NodeProblem.Kind.OTHER);
     }
 
     private static ReplicaState readReplica(DataInputStream in) throws IOException {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all members for the states of their replicas, and answers their requests. Polls once a second in a cluster with groups,
+ * Asks all members for their reports, and answers their requests. Polls once a second in a cluster with groups,
  * and otherwise only when asked. Public methods are thread-safe; all others run on the poller's thread.
  */
 public final class HealthPoller implements ClusterHealthSource {
@@ -55,7 +55,7 @@ public final class HealthPoller implements ClusterHealthSource {
 
         GroupDirectory directory();
 
-        List<ReplicaState> replicas();
+        NodeReport report();
 
         /** See {@link dev.huck.raft.core.engine.ClusterAdmin#peers}, which all versions answer. */
         CompletionStage<List<Map.Entry<String, String>>> peers();
@@ -73,7 +73,7 @@ public final class HealthPoller implements ClusterHealthSource {
         final long number;
         final NodeStatus status;
         final List<CompletableFuture<ClusterHealth>> callers;
-        final Map<String, List<ReplicaState>> replies = new HashMap<>();
+        final Map<String, NodeReport> replies = new HashMap<>();
         final Set<String> olderNodes = new HashSet<>();
         boolean awaitsOlderNodes;
         int timeouts;
@@ -93,7 +93,7 @@ public final class HealthPoller implements ClusterHealthSource {
     private final Set<Long> silent = new HashSet<>();
 
     private Map<String, Long> leaderlessSince = Map.of();
-    private @Nullable Timed<List<ReplicaState>> ownReplicas;
+    private @Nullable Timed<NodeReport> ownReport;
     private @Nullable Poll current;
     private EventThread.@Nullable Timer timer;
     private long lastNumber;
@@ -181,21 +181,21 @@ public final class HealthPoller implements ClusterHealthSource {
     private void onRequest(HealthFrame request) {
         NodeStatus status = node.status();
         if (request.clusterId() == status.clusterId()) {
-            List<ReplicaState> replicas = ownReplicas(request.type() == HealthFrame.Type.FRESH_REQUEST);
-            node.send(request.address(), frame(status, HealthFrame.Type.REPLY, request.poll(), replicas));
+            NodeReport report = ownReport(request.type() == HealthFrame.Type.FRESH_REQUEST);
+            node.send(request.address(), frame(status, HealthFrame.Type.REPLY, request.poll(), report));
         }
     }
 
-    private byte[] frame(NodeStatus status, HealthFrame.Type type, long poll, List<ReplicaState> replicas) {
-        return new HealthFrame(status.clusterId(), type, poll, status.storeId(), node.address(), replicas).encode();
+    private byte[] frame(NodeStatus status, HealthFrame.Type type, long poll, NodeReport report) {
+        return new HealthFrame(status.clusterId(), type, poll, status.storeId(), node.address(), report).encode();
     }
 
     /** The periodic requests of all members share one collection, whose cost grows with the number of replicas. */
-    private List<ReplicaState> ownReplicas(boolean isFresh) {
-        Timed<List<ReplicaState>> known = ownReplicas;
+    private NodeReport ownReport(boolean isFresh) {
+        Timed<NodeReport> known = ownReport;
         if (isFresh || known == null || !isYounger(known, INTERVAL_NANOS / 2)) {
-            known = new Timed<>(node.replicas(), node.nanoTime());
-            ownReplicas = known;
+            known = new Timed<>(node.report(), node.nanoTime());
+            ownReport = known;
         }
         return known.value();
     }
@@ -207,7 +207,7 @@ public final class HealthPoller implements ClusterHealthSource {
         Poll poll = new Poll(++lastNumber, node.status(), List.copyOf(nextCallers));
         nextCallers.clear();
         current = poll;
-        poll.replies.put(poll.status.id(), ownReplicas(!poll.callers.isEmpty()));
+        poll.replies.put(poll.status.id(), ownReport(!poll.callers.isEmpty()));
         if (missing(poll).stream().anyMatch(HealthPoller::mayBeOlder)) {
             poll.awaitsOlderNodes = true;
             node.peers()
@@ -234,7 +234,7 @@ public final class HealthPoller implements ClusterHealthSource {
         for (MemberInfo member : missing(poll)) {
             // Versions without groups would log the frame as invalid.
             if (member.protocol().newest() >= GroupDirectory.MIN_PROTOCOL) {
-                node.send(member.address(), frame(poll.status, type, poll.number, List.of()));
+                node.send(member.address(), frame(poll.status, type, poll.number, NodeReport.EMPTY));
             }
         }
         schedule(timeoutNanos() / REQUESTS_PER_POLL, () -> {
@@ -255,7 +255,7 @@ public final class HealthPoller implements ClusterHealthSource {
         if (poll != null && poll.number == reply.poll()) {
             for (MemberInfo member : poll.status.members()) {
                 if (member.storeId() == reply.storeId()) {
-                    poll.replies.put(member.id(), reply.replicas());
+                    poll.replies.put(member.id(), reply.report());
                     poll.olderNodes.remove(member.id());
                 }
             }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param budget memory for commands and replies in progress
  * @param disk this replica's part of the node's disk budget
  * @param replay shared by all replicas of the node
+ * @param problems finds the problems that the node reports to the other members
  * @param heap monitors the heap; null if the heap can't be measured
  */
 public record ProcessResources(
@@ -29,6 +30,7 @@ public record ProcessResources(
         DiskSpaceMonitor space,
         ReplicaDiskUsage disk,
         StartupReplay replay,
+        ProblemSources problems,
         @Nullable HeapMonitor heap) {
 
     /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
@@ -44,6 +46,7 @@ public record ProcessResources(
                 new DiskSpaceMonitor(environment, files, options.diskWarningBytes()),
                 new DiskBudget(environment, options, files).newReplica(),
                 new StartupReplay(),
+                new ProblemSources(),
                 environment
                         .heap()
                         .map(heap -> new HeapMonitor(heap, environment.newThread("heap"), environment::nanoTime))
@@ -63,6 +66,7 @@ public record ProcessResources(
                 new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
                 disk.budget().newReplica(),
                 replay,
+                problems.forReplica(),
                 heap);
     }
 
@@ -88,6 +92,7 @@ public record ProcessResources(
     /** Like {@link #stop}, but leaves the transport open. */
     public void stopThreads() {
         metrics.detach();
+        problems.detach();
         disk.budget().remove(disk);
         if (heap != null && environment.replica() == null) {
             heap.stop();

@@ -8,6 +8,7 @@ import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.connection.GroupChannel;
@@ -57,7 +58,8 @@ final class HealthCommands {
                 health.nodes(),
                 health.groups().stream()
                         .filter(group -> user == null || user.mayUseGroup(group.name()))
-                        .toList());
+                        .toList(),
+                health.problems());
     }
 
     private static void canStop(GroupChannel client, Command command) {
@@ -86,6 +88,9 @@ final class HealthCommands {
         for (Problem problem : Problem.values()) {
             fields.put(name(problem), health.groupsWith(problem));
         }
+        fields.put(
+                "problems",
+                health.problems().stream().map(NodeProblem::description).toList());
         fields.put("nodes", health.nodes().stream().map(HealthCommands::node).toList());
         fields.put("groups", health.groups().stream().map(HealthCommands::group).toList());
         reply.value(fields);

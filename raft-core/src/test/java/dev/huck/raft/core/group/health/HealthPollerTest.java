@@ -87,8 +87,8 @@ class HealthPollerTest {
         }
 
         @Override
-        public List<ReplicaState> replicas() {
-            return Objects.requireNonNull(states.get("a"));
+        public NodeReport report() {
+            return NodeReport.of(Objects.requireNonNull(states.get("a")));
         }
 
         @Override
@@ -103,7 +103,8 @@ class HealthPollerTest {
             List<ReplicaState> replicas = states.get(address);
             long poll = Objects.requireNonNull(HealthFrame.decode(frame)).poll();
             if (replicas != null) {
-                poller.received(new HealthFrame(7, HealthFrame.Type.REPLY, poll, address.charAt(0), address, replicas)
+                poller.received(new HealthFrame(
+                                7, HealthFrame.Type.REPLY, poll, address.charAt(0), address, NodeReport.of(replicas))
                         .encode());
             }
         }
@@ -262,7 +263,8 @@ class HealthPollerTest {
 
     @Test
     void damagedFrameIsDropped() {
-        byte[] frame = new HealthFrame(7, HealthFrame.Type.REPLY, 1, 2, "b", List.of(replica(Condition.FAILING, "b")))
+        byte[] frame = new HealthFrame(
+                        7, HealthFrame.Type.REPLY, 1, 2, "b", NodeReport.of(List.of(replica(Condition.FAILING, "b"))))
                 .encode();
         frame[frame.length / 2] ^= 1;
         assertNull(HealthFrame.decode(frame));

@@ -1,0 +1,26 @@
+package dev.huck.raft.core.group.health;
+
+import dev.huck.raft.api.ClusterHealth.NodeDetails;
+import dev.huck.raft.api.NodeProblem;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node tells the members that poll it.
+ *
+ * @param details null from a node of an earlier release, which reports only its replicas
+ */
+public record NodeReport(List<ReplicaState> replicas, @Nullable NodeDetails details, List<NodeProblem> problems) {
+    /** The report in a request. */
+    static final NodeReport EMPTY = of(List.of());
+
+    public NodeReport {
+        replicas = List.copyOf(replicas);
+        problems = List.copyOf(problems);
+    }
+
+    /** Returns the report of a node of an earlier release. */
+    static NodeReport of(List<ReplicaState> replicas) {
+        return new NodeReport(replicas, null, List.of());
+    }
+}
