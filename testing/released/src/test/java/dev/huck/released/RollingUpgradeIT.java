@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Upgrades released nodes one by one under a write load, downgrades one again, and then ends the upgrade. No acknowledged write may be lost, and every group must reach the newest versions.
  */
 class RollingUpgradeIT {
-    private static final long NEWEST_PROTOCOL = 5;
+    private static final long NEWEST_PROTOCOL = 6;
 
     @TempDir
     Path folder;

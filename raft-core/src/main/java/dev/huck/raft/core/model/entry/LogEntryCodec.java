@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the payload of a log entry: type (1 byte), the leader's timestamp (8: nanoseconds since the
- * epoch), its random seed (8), then the content. Numbers are big-endian.
+ * epoch), its random seed (8), then the content. Numbers are big-endian. If the type has the bit {@code 0x40}, the
+ * entry has its {@link #lead} in place of the seed.
  *
  * <p>The content of an entry of commands is their count (4), then for each command a kind byte and the command itself.
  * In a client session (see {@link SessionTag}) the tag's 24 bytes come before the command. A forwarded command begins
@@ -27,7 +28,11 @@ public final class LogEntryCodec {
     /** Type of an entry that contains a cluster configuration. */
     public static final byte CONFIGURATION = 2;
 
+    /** The first version of the protocol in which an entry may have a {@link #lead}. */
+    public static final int LEAD_PROTOCOL = 6;
+
     private static final int HEADER = 17;
+    private static final int HAS_LEAD = 0x40;
 
     /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
     public static final Command DROPPED = Command.of(SessionTag.ENGINE, "dropped");
@@ -45,7 +50,7 @@ public final class LogEntryCodec {
      * @return one of this class's constants
      */
     public static byte type(byte[] payload) {
-        return payload[0];
+        return (byte) (payload[0] & ~HAS_LEAD);
     }
 
     /**
@@ -69,9 +74,41 @@ public final class LogEntryCodec {
                         : 1);
     }
 
-    /** Returns the random seed that the leader gave a log entry. */
+    /**
+     * Returns how far the entry's timestamp was ahead of the cluster's clocks, as far as its leader has recorded that.
+     *
+     * @return nanoseconds; usually 0
+     */
+    public static long lead(byte[] payload) {
+        return (payload[0] & HAS_LEAD) == 0 ? 0 : ByteBuffer.wrap(payload).getLong(9);
+    }
+
+    /**
+     * Returns the entry's time by the cluster's clocks. Unlike the timestamp, it goes back when the clocks are set back.
+     *
+     * @return nanoseconds since the epoch
+     */
+    public static long wallStamp(byte[] payload) {
+        return stamp(payload) - lead(payload);
+    }
+
+    /**
+     * Sets the {@link #lead} of a payload that has not been appended to a log yet.
+     *
+     * @param payload of an entry without a lead; modified
+     * @return the same payload
+     */
+    public static byte[] withLead(byte[] payload, long lead) {
+        if (lead > 0) {
+            ByteBuffer.wrap(payload).put(0, (byte) (payload[0] | HAS_LEAD)).putLong(9, lead);
+        }
+        return payload;
+    }
+
+    /** Returns the random seed of a log entry. An entry with a lead derives it from the nanoseconds of its timestamp. */
     public static long seed(byte[] payload) {
-        return ByteBuffer.wrap(payload).getLong(9);
+        long stored = ByteBuffer.wrap(payload).getLong(9);
+        return (payload[0] & HAS_LEAD) == 0 ? stored : stamp(payload) * 0x9E3779B97F4A7C15L + stored;
     }
 
     /**
@@ -168,7 +205,7 @@ public final class LogEntryCodec {
      * @return the same payload
      */
     public static byte[] stamped(byte[] payload, long stamp, long seed) {
-        ByteBuffer.wrap(payload).putLong(1, stamp).putLong(9, seed);
+        ByteBuffer.wrap(payload).put(0, type(payload)).putLong(1, stamp).putLong(9, seed);
         return payload;
     }
 
