@@ -132,7 +132,7 @@ final class RatisAgreedConfiguration {
         }
         Configuration next = new Configuration(
                 before.index(), members, first ? Configuration.Settings.of(options) : before.settings(), inUse);
-        return mayRaise ? next.withRaisedMachineVersion() : next;
+        return mayRaise ? next.withRaisedMachineVersion(VersionLimit.UNLIMITED) : next;
     }
 
     /** Converts the peers of Ratis's configuration to Huck's members, with the versions that the log records. */

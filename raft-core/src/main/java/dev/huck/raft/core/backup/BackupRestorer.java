@@ -140,7 +140,10 @@ public final class BackupRestorer {
                 nodeId,
                 address,
                 Member.VotingStatus.VOTER,
-                Member.SupportedVersions.of(options.protocolMax(), new VersionRange(old.machine(), old.machine())));
+                environment
+                        .versionLimit()
+                        .apply(Member.SupportedVersions.of(
+                                options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
         Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
         log.reset(info.position());
         long stamp = Math.max(environment.wallNanos(), info.stamp());

@@ -241,7 +241,7 @@ final class MembershipChanger {
         }
         // The state machine version is raised through the log, so that all nodes change their behaviour at the same
         // entry.
-        return next.isJoint() ? next : current.withRaisedMachineVersion();
+        return next.isJoint() ? next : current.withRaisedMachineVersion(leading.raft.machineMax);
     }
 
     private boolean isCaughtUp(Member member) {

@@ -42,6 +42,8 @@ public final class Raft {
 
     /** Newest version of the protocol that this node may use. */
     int protocolMax = Member.SupportedVersions.NEWEST_PROTOCOL;
+    /** Newest version of the state machine's commands that this node, as leader, may put into use. */
+    int machineMax = Integer.MAX_VALUE;
     /** Whether other members send snapshots on behalf of this node when it leads. */
     boolean snapshotsFromMembers;
     /** Whether a new member starts from a fresh snapshot, and votes only after it has loaded that. */
@@ -100,6 +102,14 @@ public final class Raft {
     /** Sets the newest version of the protocol that this node may use. Call before the first step. */
     public void protocolMax(int newest) {
         protocolMax = newest;
+    }
+
+    /**
+     * Sets the newest version of the state machine's commands that this node offers now. Its entry in the configuration
+     * may still name a newer one, because a leader of an earlier release records all that a new member supports.
+     */
+    public void machineMax(int newest) {
+        machineMax = newest;
     }
 
     /**

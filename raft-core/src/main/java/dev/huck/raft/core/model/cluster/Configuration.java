@@ -152,10 +152,11 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * Returns this configuration with the newest version of the state machine's commands that all members support, if
      * that version is newer than the one in use.
      *
+     * @param limit the newest version that may be chosen
      * @return the configuration, without a log index yet; this configuration if the version can't be raised
      */
-    public Configuration withRaisedMachineVersion() {
-        int newest = Integer.MAX_VALUE;
+    public Configuration withRaisedMachineVersion(int limit) {
+        int newest = limit;
         for (Member member : members) {
             newest = Math.min(newest, member.versions().machineMax());
         }
@@ -169,7 +170,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * @param joining the new member; the others were checked when they joined
      * @return true if the new member is compatible
      */
-    boolean isCompatibleWith(Member joining) {
+    public boolean isCompatibleWith(Member joining) {
         int protocol = protocol();
         return members.stream().allMatch(member -> member.versions().protocolMin() <= protocol)
                 && joining.versions().machineMin() <= machine

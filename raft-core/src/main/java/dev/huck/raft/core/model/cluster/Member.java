@@ -99,12 +99,17 @@ public record Member(
          *     includes the newest protocol, which an older build may speak too
          */
         public static SupportedVersions of(int protocolMax, VersionRange machine, int inUse) {
-            boolean mayDowngrade = protocolMax != 0 && protocolMax <= NEWEST_PROTOCOL;
+            boolean mayDowngrade = holdsVersions(protocolMax);
             return new SupportedVersions(
                     1,
                     mayDowngrade ? protocolMax : NEWEST_PROTOCOL,
                     machine.oldest(),
                     mayDowngrade ? Math.max(machine.oldest(), Math.min(inUse, machine.newest())) : machine.newest());
+        }
+
+        /** Whether a node with this {@code Options.protocolMax} keeps the versions in use from rising. */
+        public static boolean holdsVersions(int protocolMax) {
+            return protocolMax != 0 && protocolMax <= NEWEST_PROTOCOL;
         }
 
         /** Returns these versions without those of the state machine above a limit; the oldest one always stays. */
@@ -154,6 +159,11 @@ public record Member(
      */
     public Member at(String newAddress, SupportedVersions newVersions) {
         return new Member(storeId, nodeId, newAddress, votingStatus, newVersions);
+    }
+
+    /** Returns a copy of this member that offers no newer version of the state machine's commands than the limit. */
+    public Member withMachineUpTo(int limit) {
+        return at(address, versions.withMachineUpTo(limit));
     }
 
     /**

@@ -22,7 +22,7 @@ public record MembershipChangePlan(Configuration next, @Nullable RejectionReason
         TreeMap<Long, Member> members = new TreeMap<>();
         current.members().forEach(member -> members.put(member.storeId(), member));
         for (ConfigurationChange.Step step : change.steps()) {
-            RejectionReason refused = applyStep(step, members);
+            RejectionReason refused = applyStep(step, members, current.machine());
             if (refused != null) {
                 return refused(current, refused);
             }
@@ -52,7 +52,8 @@ public record MembershipChangePlan(Configuration next, @Nullable RejectionReason
         return new MembershipChangePlan(current, reason);
     }
 
-    private static @Nullable RejectionReason applyStep(ConfigurationChange.Step step, TreeMap<Long, Member> members) {
+    private static @Nullable RejectionReason applyStep(
+            ConfigurationChange.Step step, TreeMap<Long, Member> members, int inUse) {
         Member there = members.get(step.storeId());
         if (there == null && !(step instanceof ConfigurationChange.Add)) {
             return RejectionReason.UNKNOWN_MEMBER;
@@ -61,7 +62,9 @@ public record MembershipChangePlan(Configuration next, @Nullable RejectionReason
         if (planned == null) {
             members.remove(step.storeId());
         } else {
-            members.put(step.storeId(), planned);
+            // A new member names all versions that it supports. Once it knows which is in use, it announces those that
+            // it offers.
+            members.put(step.storeId(), there == null ? planned.withMachineUpTo(inUse) : planned);
         }
         return null;
     }

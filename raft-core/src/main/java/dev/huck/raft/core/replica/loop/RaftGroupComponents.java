@@ -156,6 +156,7 @@ final class RaftGroupComponents {
                 options.protocolMax(), machine.versions(), raft.configuration().machine());
         raft.configuration().requireSupport(machine.versions());
         raft.protocolMax(versions.protocolMax());
+        raft.machineMax(0); // The registration says which versions this node offers.
         if (environment.replica() != null) {
             raft.alignHeartbeats();
         }
@@ -211,7 +212,13 @@ final class RaftGroupComponents {
                 () -> replica == null && file.hasGroups(),
                 program);
         this.registration = new SelfRegistration(
-                environment, thread, peers, self, program, new RegistrationHost(raft, loop, host.replay(), failed));
+                environment,
+                thread,
+                peers,
+                self.at(self.address(), SupportedVersions.of(options.protocolMax(), machine.versions())),
+                SupportedVersions.holdsVersions(options.protocolMax()),
+                program,
+                new RegistrationHost(raft, loop, host.replay(), failed));
         this.bootstrap = new ClusterBootstrap(
                 environment, thread, peers, self, options, Settings.of(options), new BootstrapNodeAdapter(this, loop));
         this.peers.setDiscoveredMembers(bootstrap::members);
@@ -270,6 +277,11 @@ final class RaftGroupComponents {
         @Override
         public void stop(Throwable failure) {
             failed.accept(failure);
+        }
+
+        @Override
+        public void offer(int machineMax) {
+            raft.machineMax(machineMax);
         }
 
         @Override

@@ -169,6 +169,10 @@ public final class MembershipRequestHandler {
             peers.send(newcomer.address(), 0, new ConfirmJoin(newcomer.storeId(), basis, summary));
             return;
         }
+        if (existing != null && newcomer.votingStatus() != VotingStatus.VOTER) {
+            // A repeated request to join is no announcement, so it offers no newer version.
+            newcomer = newcomer.withMachineUpTo(existing.versions().machineMax());
+        }
         List<Member> conflictingMembers = conflictingMembers(newcomer, view.configuration());
         if (!conflictingMembers.isEmpty()) {
             if (request.readmit()) {
@@ -268,6 +272,10 @@ public final class MembershipRequestHandler {
                     "BUSY member " + lost.nodeId() + " at " + lost.address()
                             + " responds, or did until a moment ago, from another data directory: stop that node, if it"
                             + " is not lost");
+            return;
+        }
+        if (!configuration.without(lost.storeId()).with(newcomer).isCompatibleWith(newcomer)) {
+            reply(newcomer, false, incompatibility(newcomer.address()));
             return;
         }
         change(ConfigurationChange.of(new ConfigurationChange.Remove(lost.storeId())), ended -> {
@@ -471,9 +479,7 @@ public final class MembershipRequestHandler {
                 new HuckException.Rejected(
                         "ERR the configuration has changed meanwhile: see RAFT CONFIG and decide again");
             case NAME_TAKEN -> new HuckException.Rejected("ERR another member has the id or the address of " + who);
-            case INCOMPATIBLE ->
-                new HuckException.Rejected("ERR " + who + " does not support the protocol and machine versions that"
-                        + " the cluster uses (see RAFT CONFIG): " + Configuration.UNSUPPORTED_VERSION_ADVICE);
+            case INCOMPATIBLE -> new HuckException.Rejected(incompatibility(who));
             case SUPERSEDED -> new HuckException.Rejected("ERR a later membership change reverted this one");
             case UNFIT_VOTERS ->
                 new HuckException.Busy("BUSY too few of the resulting voters are available: "
@@ -481,6 +487,12 @@ public final class MembershipRequestHandler {
                         + " does not respond or is recovering. Wait until it runs and has caught"
                         + " up, and try again; or change those members first");
         };
+    }
+
+    private static String incompatibility(String who) {
+        return "ERR " + who
+                + " does not support the protocol and machine versions that the cluster uses (see RAFT CONFIG): "
+                + Configuration.UNSUPPORTED_VERSION_ADVICE;
     }
 
     /** Fails all requests that still wait for invited nodes. */

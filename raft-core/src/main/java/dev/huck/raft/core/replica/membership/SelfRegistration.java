@@ -6,6 +6,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
@@ -40,7 +41,11 @@ public final class SelfRegistration {
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final PeerMessenger peers;
+    /** This node, with all versions that it supports. */
     private final Member self;
+    /** Whether this node offers no newer version of the state machine's commands than the one in use. */
+    private final boolean holdsVersion;
+
     private final ProgramSummary program;
     private final Host host;
 
@@ -84,6 +89,9 @@ public final class SelfRegistration {
 
         void stop(Throwable failure);
 
+        /** Sets the newest version of the state machine's commands that this node, as leader, may put into use. */
+        void offer(int machineMax);
+
         /** Whether the node has replayed its logs, so that it may announce a newer version of the state machine. */
         boolean hasReplayed();
     }
@@ -93,6 +101,7 @@ public final class SelfRegistration {
             EventThread thread,
             PeerMessenger peers,
             Member self,
+            boolean holdsVersion,
             ProgramSummary program,
             Host host) {
         this.program = program;
@@ -100,6 +109,7 @@ public final class SelfRegistration {
         this.thread = thread;
         this.peers = peers;
         this.self = self;
+        this.holdsVersion = holdsVersion;
         this.host = host;
     }
 
@@ -195,9 +205,18 @@ public final class SelfRegistration {
             return;
         }
         requestCount++;
-        JoinRequest joinRequest = request(new JoinRequest(self, false, readmit));
+        JoinRequest joinRequest = request(new JoinRequest(newcomer(), false, readmit));
         contacts.withNextAddress(target -> peers.send(target, 0, joinRequest));
         thread.schedule(nextRetry(), this::askToJoin);
+    }
+
+    /**
+     * Returns this node as it asks to join. It names all versions of the state machine's commands that it supports,
+     * because it does not know yet which one is in use.
+     */
+    private Member newcomer() {
+        VersionLimit limit = new VersionLimit(environment.versionLimit().protocol(), VersionLimit.UNLIMITED);
+        return self.at(self.address(), limit.apply(self.versions()));
     }
 
     private JoinRequest request(JoinRequest next) {
@@ -283,7 +302,9 @@ public final class SelfRegistration {
                 0,
                 free
                         ? request(new JoinRequest(
-                                invitation.learner() ? self.withVotingStatus(Member.VotingStatus.LEARNER) : self,
+                                invitation.learner()
+                                        ? newcomer().withVotingStatus(Member.VotingStatus.LEARNER)
+                                        : newcomer(),
                                 false,
                                 false))
                         : new JoinReply(
@@ -315,6 +336,7 @@ public final class SelfRegistration {
      * entry may be truncated.
      */
     private void announce() {
+        offer(host.status().configuration());
         if (isMemberEntryOutdated()) {
             startAnnouncing();
         }
@@ -329,8 +351,11 @@ public final class SelfRegistration {
         }
     }
 
+    /** Whether this node's entry differs from what the node offers now, or will offer once nothing limits it. */
     private boolean isMemberEntryOutdated() {
-        return isOutdated(host.status().configuration().member(self.storeId()), self);
+        Configuration configuration = host.status().configuration();
+        Member recorded = configuration.member(self.storeId());
+        return isOutdated(recorded, unlimited(configuration)) || isOutdated(recorded, announced(configuration));
     }
 
     private static boolean isOutdated(@Nullable Member recorded, Member actual) {
@@ -410,27 +435,38 @@ public final class SelfRegistration {
                 && (!seen.removed() || joinAddresses != null);
     }
 
+    private Member unlimited(Configuration configuration) {
+        return holdsVersion ? self.withMachineUpTo(configuration.machine()) : self;
+    }
+
+    /** Returns this node as it may be announced now, and lets it raise the version in use as far. */
+    private Member offer(Configuration configuration) {
+        Member announced = announced(configuration);
+        host.offer(announced.versions().machineMax());
+        return announced;
+    }
+
     /** Returns this node as it may be announced now. */
     private Member announced(Configuration configuration) {
         Member recorded = configuration.member(self.storeId());
         if (recorded == null) {
-            return self;
+            return unlimited(configuration);
         }
         Member.SupportedVersions before = recorded.versions();
         Member.SupportedVersions offered = environment
                 .versionLimit()
-                .atLeast(before.protocolMax(), before.machineMax())
-                .apply(self.versions());
+                .atLeast(before.protocolMax(), configuration.machine())
+                .apply(unlimited(configuration).versions());
         return self.at(self.address(), host.hasReplayed() ? offered : offered.withMachineUpTo(before.machineMax()));
     }
 
     private void announceOnce() {
+        RaftStatusView seen = host.status();
+        Member announced = offer(seen.configuration());
         if (stopped || !(isMemberEntryOutdated() || needsLeader())) {
             announcing = false;
             return;
         }
-        RaftStatusView seen = host.status();
-        Member announced = announced(seen.configuration());
         if (!isOutdated(seen.configuration().member(self.storeId()), announced) && !needsLeader()) {
             thread.schedule(MIN_RETRY_NANOS, this::announceOnce);
             return;
@@ -448,7 +484,7 @@ public final class SelfRegistration {
             // a removed node's announcement for a request to rejoin.
             JoinRequest announcement = request(
                     joining != null
-                            ? new JoinRequest(self, false, readmit)
+                            ? new JoinRequest(newcomer(), false, readmit)
                             : new JoinRequest(announced.withVotingStatus(Member.VotingStatus.VOTER), false, false));
             if (seen.leader() != 0) {
                 peers.send(seen.leader(), announcement);

@@ -88,6 +88,7 @@ class SelfRegistrationTest {
                 thread,
                 peers,
                 self,
+                false,
                 new ProgramSummary("counter", List.of("inc")),
                 new SelfRegistration.Host() {
                     @Override
@@ -102,6 +103,9 @@ class SelfRegistrationTest {
                     public void stop(Throwable failure) {
                         ended = failure;
                     }
+
+                    @Override
+                    public void offer(int machineMax) {}
 
                     @Override
                     public boolean hasReplayed() {
