@@ -420,8 +420,8 @@ run_server() {
   [[ ! -w ${CACHE_DIRECTORY:-} ]] || use_cached_jars
 
   # -UsePerfData: the JVM's statistics file can stall every thread when its disk does.
-  # Xlog: the JVM's own warnings go to standard error, not into standard output.
-  read -r -a flags <<<"-XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr ${HUCK_JVM:-}"
+  # Xlog: the JVM's own warnings go to standard error, not into standard output, and never wait for its reader.
+  read -r -a flags <<<"-XX:-UsePerfData -Xlog:disable -Xlog:async -Xlog:all=warning:stderr ${HUCK_JVM:-}"
   choose_heap_flags
   flags=(${heap[@]+"${heap[@]}"} "${flags[@]}")
 

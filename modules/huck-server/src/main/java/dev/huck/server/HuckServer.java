@@ -242,9 +242,11 @@ public final class HuckServer {
         if (ModuleLayer.boot().findModule("jdk.management").isPresent()) {
             G1CollectionPacer.install();
         }
+        StandardStreams.install();
         int code = new ServerRunner(this, ProcessEnvironment.variables(), System.out, System.err, Node::open)
                 .run(arguments);
         try {
+            StandardStreams.flushBeforeExit();
             runtime.exit(code);
         } catch (OutOfMemoryError e) {
             runtime.halt(code);

@@ -19,26 +19,25 @@ final class RedisLogLayout extends LayoutBase<ILoggingEvent> {
                     "dd MMM yyyy HH:mm:ss.SSS", Locale.ENGLISH)
             .withZone(ZoneId.systemDefault());
 
-    private final long process = ProcessHandle.current().pid();
+    private static final long PROCESS = ProcessHandle.current().pid();
 
     @Override
     public String doLayout(ILoggingEvent event) {
         String group = event.getMDCPropertyMap().get("group");
-        StringBuilder line = new StringBuilder(128)
-                .append(process)
-                .append(' ')
-                .append(TIME.format(Instant.ofEpochMilli(event.getTimeStamp())))
-                .append(' ')
-                .append(levelCharacter(event.getLevel()))
-                .append(' ')
-                .append(group == null ? "" : "[" + group + "] ")
-                .append(event.getFormattedMessage().replace('\n', ' ').replace('\r', ' '))
-                .append('\n');
+        String message = (group == null ? "" : "[" + group + "] ") + event.getFormattedMessage();
+        String line = line(event.getTimeStamp(), event.getLevel(), message);
         IThrowableProxy thrown = event.getThrowableProxy();
-        if (thrown != null) {
-            line.append(ThrowableProxyUtil.asString(thrown));
-        }
-        return line.toString();
+        return thrown == null ? line : line + ThrowableProxyUtil.asString(thrown);
+    }
+
+    /** Formats a warning that does not pass through Logback. */
+    static String warning(String message) {
+        return line(System.currentTimeMillis(), Level.WARN, message);
+    }
+
+    private static String line(long millis, Level level, String message) {
+        return PROCESS + " " + TIME.format(Instant.ofEpochMilli(millis)) + " " + levelCharacter(level) + " "
+                + message.replace('\n', ' ').replace('\r', ' ') + "\n";
     }
 
     private static char levelCharacter(Level level) {

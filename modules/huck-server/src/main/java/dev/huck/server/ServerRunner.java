@@ -42,6 +42,8 @@ final class ServerRunner {
      */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final long START_LINES_WAIT_MILLIS = 200;
+
     private final HuckServer server;
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -179,6 +181,8 @@ final class ServerRunner {
             config.awaitApplied();
         }
         systemd.onListening(node);
+        // Whoever waits for the next line expects the warnings of the start to be in the log already.
+        StandardStreams.awaitWritten(START_LINES_WAIT_MILLIS);
         out.println("listening on " + node.address());
         out.flush();
         try (node) {
@@ -261,6 +265,7 @@ final class ServerRunner {
                 systemd.stopping();
                 code = close(
                         node, STOP_TIMEOUT.plus(options.electionTimeoutMax().multipliedBy(2)));
+                StandardStreams.flushBeforeExit();
             } finally {
                 // Otherwise the JVM's exit code would be that of the signal.
                 Runtime.getRuntime().halt(code);

@@ -82,7 +82,7 @@ class OutOfMemoryTest {
         }
     }
 
-    private static int port(BufferedReader out) throws IOException {
+    static int port(BufferedReader out) throws IOException {
         String line;
         do {
             line = Objects.requireNonNull(out.readLine(), "the node has not started");
@@ -98,7 +98,7 @@ class OutOfMemoryTest {
         }
     }
 
-    private static String classPath() {
+    static String classPath() {
         return Stream.of("jdk.module.path", "java.class.path")
                 .map(System::getProperty)
                 .filter(Objects::nonNull)

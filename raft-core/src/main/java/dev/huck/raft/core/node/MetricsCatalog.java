@@ -7,6 +7,7 @@ import dev.huck.raft.api.Metric.Sample;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.internal.DroppedLogLines;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -163,6 +164,11 @@ final class MetricsCatalog {
                     "machine_failures"),
             counter("divergences", "How often nodes were found to have different states.", "divergences"),
             counter("events_dropped", "Events that a slow listener has missed.", "events_dropped"),
+            new MetricDefinition(
+                    "log_lines_dropped_total",
+                    Metric.Type.COUNTER,
+                    "Lines of a server's standard error and output that were dropped because nobody read them.",
+                    now -> one((double) DroppedLogLines.COUNT.get())),
             new MetricDefinition(
                     "tls_certificate_expiry_timestamp_seconds",
                     Metric.Type.GAUGE,
