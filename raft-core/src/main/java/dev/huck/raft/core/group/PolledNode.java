@@ -127,14 +127,16 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long sta
         node.engine().send(address, Lane.CONTROL, frame);
     }
 
-    /** A node that replays its directory would report old moves. */
     @Override
     public void polled(ClusterHealth health, GroupDirectory directory) {
-        if (host.isDirectoryCurrent() && !host.isStopping()) {
-            events.update(
-                    health,
-                    directory,
-                    Instant.ofEpochSecond(0, node.environment().wallNanos()));
+        if (host.isStopping()) {
+            return;
+        }
+        Instant now = Instant.ofEpochSecond(0, node.environment().wallNanos());
+        events.updateNodes(health, now);
+        // A node that replays its directory would report old moves.
+        if (host.isDirectoryCurrent()) {
+            events.updateGroups(health, directory, now);
         }
     }
 }

@@ -38,6 +38,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClusterStatusResource implements Resource {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final Set<GroupEvent.Type> BAD_EVENTS =
+            Set.of(GroupEvent.Type.UNAVAILABLE, GroupEvent.Type.PROBLEM_BEGAN, GroupEvent.Type.ZONE_DOWN);
 
     private final MemberReportCache reports;
     private final ClusterHealthCache health;
@@ -155,7 +157,7 @@ final class ClusterStatusResource implements Resource {
                 json.writeNumberField("group_number", event.number());
                 json.writeNumberField("time", event.time().toEpochMilli());
                 json.writeStringField("text", event.description());
-                json.writeBooleanField("bad", event.type() == GroupEvent.Type.UNAVAILABLE);
+                json.writeBooleanField("bad", BAD_EVENTS.contains(event.type()));
                 json.writeEndObject();
             }
         }

@@ -29,6 +29,7 @@ public final class GroupEventLog {
 
     private final Deque<GroupEvent> events = new ArrayDeque<>();
     private final Set<String> unavailable = new HashSet<>();
+    private final ProblemTracker problems = new ProblemTracker();
     /** The nodes of each created group before the move in progress, by the group's id. */
     private Map<Long, List<String>> placements = Map.of();
 
@@ -39,8 +40,13 @@ public final class GroupEventLog {
         return List.copyOf(events);
     }
 
-    /** Records what has changed since the last call. A group has no events until it has been created. */
-    public synchronized void update(ClusterHealth health, GroupDirectory directory, Instant now) {
+    /** Records the problems of nodes and zones that have begun or ended since the last call. */
+    public synchronized void updateNodes(ClusterHealth health, Instant now) {
+        problems.update(health, (type, description) -> add(now, type, List.of(), description));
+    }
+
+    /** Records what has happened to groups since the last call. A group has no events until it has been created. */
+    public synchronized void updateGroups(ClusterHealth health, GroupDirectory directory, Instant now) {
         List<String> lost = new ArrayList<>();
         List<String> back = new ArrayList<>();
         unavailable.removeIf(name -> !name.equals(Groups.DEFAULT) && directory.group(name) == null);
@@ -94,6 +100,9 @@ public final class GroupEventLog {
         }
         if (type == GroupEvent.Type.UNAVAILABLE) {
             LOG.warn("groups: {}; see RAFT HEALTH", description);
+        } else if (groups.isEmpty()) {
+            // The node that has a problem warns of it, and the leader warns of a silent member.
+            LOG.info("cluster: {}", description);
         } else {
             LOG.info("groups: {}", description);
         }
