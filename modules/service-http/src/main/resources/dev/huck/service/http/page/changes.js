@@ -1,7 +1,7 @@
 // The dialog for administrative actions. The node that served the page forwards each action to the leader.
 
 import { Refused } from './source.js';
-import { byId, element, setText } from './words.js';
+import { byId, element, linkToPage, setText } from './words.js';
 
 const CHOICES = {
   transfer: ['Transfer leadership', 'Makes this member the leader. Writes pause briefly.'],
@@ -59,10 +59,8 @@ export function manage(member) {
   byId('choices').replaceChildren(...applicable.map((change) => choiceRow(change, member)));
   if (!applicable.length) {
     const elsewhere = source.isHome ? member : cluster.node;
-    const link = element('a', '', `open the page of ${cluster.nameAt(elsewhere)}`);
-    link.href = `${location.protocol}//${elsewhere}/`;
     const why = source.isHome ? 'No action is available on this page' : `${location.host} is not responding`;
-    byId('about').replaceChildren(`${why}: `, link, '.');
+    byId('about').replaceChildren(`${why}: `, linkToPage(elsewhere, cluster.nameAt(elsewhere)), '.');
     byId('which').hidden = true;
   }
   byId('change').showModal();

@@ -1,20 +1,23 @@
-// Draws one node's throughput, latency, memory and disk over the last hour.
+// Draws the throughput, latency, memory and disk of the chosen node over the last hour.
 
-import { byId, clock, count, duration, element, setText, size, span } from './words.js';
+import { byId, clock, duration, element, linkToPage, rate, setText, size, span } from './words.js';
 
 const HOUR_MILLIS = 3_600_000;
 const MIN_SHOWN_MILLIS = 60_000;
 const WIDTH = 360;
 const HEIGHT = 100;
 
-const rate = (value) => `${value < 10 ? Math.round(value * 10) / 10 : count(Math.round(value))} /s`;
+let source = null;
+let cluster = null;
+let chosen = ''; // the address of the member that the user has chosen; empty for the node that is being polled
+let lastChoices = '';
 
 /** Each chart's value at a point; NaN leaves a gap. Counters need the previous point, and may have been reset. */
 const CHARTS = [
   {
     title: 'Throughput',
     about: () => 'client commands',
-    format: rate,
+    format: (value) => `${rate(value)} /s`,
     value: (point, before) => (before?.commands <= point.commands ? ((point.commands - before.commands) * 1000) / (before.age - point.age) : NaN),
   },
   {
@@ -81,9 +84,47 @@ function figure(chart, history, shown) {
   return made;
 }
 
-export function showCharts(history, nodeName) {
+function draw(history) {
   const oldest = history.points[0]?.age ?? 0;
   const shown = Math.min(HOUR_MILLIS, Math.max(1, Math.ceil(oldest / MIN_SHOWN_MILLIS)) * MIN_SHOWN_MILLIS);
-  setText(byId('measured'), `of ${nodeName}${oldest < HOUR_MILLIS - MIN_SHOWN_MILLIS ? ', since it started' : ''}`);
+  setText(byId('measured'), `of ${cluster.nameAt(history.node)}${oldest < HOUR_MILLIS - MIN_SHOWN_MILLIS ? ', since it started' : ''}`);
   byId('charts').replaceChildren(...CHARTS.map((chart) => figure(chart, history, shown)));
+}
+
+/** The member may be down or of an earlier release, or it may refuse a page that was not opened at a member's address. */
+function showLink(address) {
+  const name = cluster.nameAt(address);
+  const why = `The charts of ${name} can’t be read from here: `;
+  setText(byId('measured'), `of ${name}`);
+  byId('charts').replaceChildren();
+  if (byId('uncharted').firstChild?.textContent !== why) byId('uncharted').replaceChildren(why, linkToPage(address, name), '.');
+}
+
+/** Shows the chosen member's charts. The argument is the history of the node that is being polled, if it is at hand. */
+export async function showCharts(polled) {
+  const address = chosen;
+  const history = (!address && polled) || (await source.history(address).catch(() => null));
+  if (address !== chosen) return;
+  byId('uncharted').hidden = Boolean(history);
+  if (history) draw(history);
+  else showLink(address || cluster.node);
+}
+
+/** Replaces the options only if they have changed, because an open list would close. */
+export function offerCharts(now) {
+  cluster = now;
+  if (!cluster.members.some((member) => member.address === chosen)) chosen = '';
+  const choices = JSON.stringify([cluster.node, cluster.members.map((member) => [member.id, member.address])]);
+  if (choices === lastChoices) return;
+  lastChoices = choices;
+  byId('charted').hidden = cluster.members.length < 2;
+  byId('charted').replaceChildren(...cluster.members.map(({ id, address }) => new Option(id, address, false, address === (chosen || cluster.node))));
+}
+
+export function listenToCharts(from) {
+  source = from;
+  byId('charted').addEventListener('change', ({ target }) => {
+    chosen = target.value === cluster.node ? '' : target.value;
+    showCharts(null);
+  });
 }

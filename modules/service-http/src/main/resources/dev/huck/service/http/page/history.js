@@ -4,7 +4,8 @@ import { byId, clock, element, plural, setText, span } from './words.js';
 
 const MAX_TIMELINE_MILLIS = 10 * 60_000;
 const MIN_TIMELINE_MILLIS = 60_000;
-const COLLAPSED_EVENT_COUNT = 8;
+const COLLAPSED_EVENT_COUNT = 12;
+const SAME_EVENT_MILLIS = 30_000;
 
 let showAll = false;
 let lastEvents = '';
@@ -44,8 +45,8 @@ function showLeaderHistory(events, now, members) {
   setText(byId('since'), `${span(shown)} ago`);
 }
 
-/** Events name members by their addresses, and the page by their ids. */
-const withNames = (text) => text.replace(/[^\s,()]+/g, name);
+/** A node's own events name members by their addresses, and the page by their ids. */
+const textOf = (event) => (event.group_number ? event.text : event.text.replace(/[^\s,()]+/g, name));
 
 /** A change of members takes several configurations. Keeps those that name other members, and of a series only the last. */
 function withoutRepeats(events) {
@@ -54,11 +55,18 @@ function withoutRepeats(events) {
   return events.filter((event) => !repeats.has(event)).filter((event, i, rest) => !event.membership || !rest[i + 1]?.membership);
 }
 
+/** A leader notices a silent member itself, at about the time at which the cluster's health does. */
+function withoutDuplicates(events) {
+  const ofCluster = events.filter((event) => event.group_number);
+  const isDuplicate = (event) => ofCluster.some((other) => Math.abs(other.time - event.time) < SAME_EVENT_MILLIS && other.text === textOf(event));
+  return events.filter((event) => event.group_number || !isDuplicate(event));
+}
+
 function showEvents(received) {
-  const events = withoutRepeats([...received].sort((a, b) => a.time - b.time));
+  const events = withoutRepeats(withoutDuplicates(received).sort((a, b) => a.time - b.time));
   const list = byId('events');
   const newest = [...events].reverse().slice(0, showAll ? events.length : COLLAPSED_EVENT_COUNT);
-  const renderKey = newest.map((event) => event.time + withNames(event.text)).join();
+  const renderKey = newest.map((event) => event.time + textOf(event)).join();
   if (renderKey !== lastEvents) {
     lastEvents = renderKey;
     list.replaceChildren(
@@ -66,7 +74,7 @@ function showEvents(received) {
         const item = element('li', event.bad ? 'bad' : '');
         const time = element('time', '', clock.format(event.time));
         time.dateTime = new Date(event.time).toISOString();
-        item.append(time, element('span', '', withNames(event.text)));
+        item.append(time, element('span', '', textOf(event)));
         return item;
       }),
     );

@@ -1,7 +1,7 @@
 // Polls the cluster's status, more often during an election, and renders the result.
 
 import { listenToChanges, manage, showChanges } from './changes.js';
-import { showCharts } from './charts.js';
+import { listenToCharts, offerCharts, showCharts } from './charts.js';
 import { forgetData, listenToData, offerData } from './data.js';
 import { showGroups } from './groups.js';
 import { listenToHistory, showHistory } from './history.js';
@@ -29,10 +29,12 @@ function show(state) {
   showSummary(cluster, metrics);
   showProblems(cluster);
   byId('cluster').classList.toggle('no-members', !state.members.length);
+  byId('cluster').classList.toggle('with-groups', Boolean(state.groups));
   showRing(cluster, shortName);
   showChanges(cluster);
   showMembers(cluster, metrics, source.mayChange?.size > 0, manage);
   showGroups(cluster, shortName);
+  offerCharts(cluster);
   showHistory(cluster, source.events);
   nameAt = cluster.nameAt;
   return cluster.leaderMember ? POLL_INTERVAL_MILLIS : ELECTION_POLL_INTERVAL_MILLIS;
@@ -47,7 +49,7 @@ async function pollHistory() {
   const { program, version, huck_version: huck } = history;
   setText(byId('program'), program ? (version === huck ? `Huck ${program}` : program) : 'Huck');
   setText(byId('version'), version === huck ? version : `${version} on Huck ${huck}`);
-  showCharts(history, nameAt(history.node));
+  showCharts(history);
   if (program === 'clone') source.standby().then(showStandby, () => showStandby(null));
   await offerData(program);
   if (byId('login').hidden) reveal('cluster');
@@ -119,5 +121,6 @@ document.addEventListener('visibilitychange', () => document.hidden || poll());
 addEventListener('hashchange', () => byId('login').hidden && reveal('cluster'));
 listenToData(source);
 listenToChanges(source);
+listenToCharts(source);
 listenToHistory(source);
 poll();

@@ -1,9 +1,6 @@
-// Lists what is wrong, the worst first: unavailable groups, endangered groups, and then the age of the last backup.
+// Lists what is wrong, the worst first: unavailable groups, endangered groups, and the problems that the cluster reports of its nodes.
 
 import { byId, element, listOf, setText, span } from './words.js';
-
-/** The alert on the age of backups has the same limit. */
-const OVERDUE_INTERVALS = 1.5;
 
 /** The alert on the lag of a standby has the same limit. */
 const MAX_LAG_MILLIS = 30_000;
@@ -38,20 +35,23 @@ function groupProblems(cluster) {
   return kinds.filter(([, groups]) => groups.length).map(([type, groups, text]) => [type, text(groups)]);
 }
 
+/** The page knows no kind of problem, so it also shows those of later releases. Each kind gets a box, with a line for each problem. */
+function nodeProblems({ problems }) {
+  const kinds = [...new Set(problems.map((problem) => problem.kind))];
+  return kinds.map((kind) => ['risk', problems.filter((problem) => problem.kind === kind).map((problem) => problem.text).join('\n')]);
+}
+
 /** A member reports the age of the oldest among its groups' last backups. It omits 0, and reports -1 for no backup. */
-function backupState(cluster) {
+function backupAge(cluster) {
   const writers = cluster.present.filter((member) => member.backup_interval_seconds);
-  if (!writers.length) return ['', cluster.present.every((member) => 'term' in member) ? 'No backups are scheduled.' : ''];
+  if (!writers.length) return cluster.present.every((member) => 'term' in member) ? 'No backups are scheduled.' : '';
   const ages = writers.map((member) => member.backup_age_seconds ?? 0);
   const without = writers.filter((member, i) => ages[i] < 0).map((member) => member.id);
-  if (without.length) return ['risk', `No backup has been written yet by ${listOf(without)}.`];
-  const text = `The last backup is ${span(1000 * Math.max(...ages))} old`;
-  const late = writers.find((member, i) => ages[i] > OVERDUE_INTERVALS * member.backup_interval_seconds);
-  return late ? ['risk', `${text}, but one is due every ${span(1000 * late.backup_interval_seconds)}. See the log of ${late.id}.`] : ['', `${text}.`];
+  return without.length ? `No backup has been written yet by ${listOf(without)}.` : `The last backup is ${span(1000 * Math.max(...ages))} old.`;
 }
 
 export function showProblems(cluster) {
-  const problems = groupProblems(cluster);
+  const problems = [...groupProblems(cluster), ...nodeProblems(cluster)];
   const list = byId('problems');
   while (list.children.length > problems.length) list.lastChild.remove();
   problems.forEach(([type, text], i) => {
@@ -59,9 +59,7 @@ export function showProblems(cluster) {
     item.className = type;
     setText(item, text);
   });
-  const [type, text] = backupState(cluster);
-  byId('backup').className = `of-members ${type}`;
-  setText(byId('backup'), text);
+  setText(byId('backup'), backupAge(cluster));
 }
 
 export function showStandby(state) {

@@ -1,9 +1,9 @@
-// Draws the members on a ring, zone by zone, with the leader, the candidates and their votes. The members table has the same data.
+// Draws the members on a ring, zone by zone, with the default group's leader, terms and votes. The members table has the same members.
 
 import { byId } from './words.js';
 
-const CENTRE = { x: 180, y: 132 };
-const RADIUS = { x: 118, y: 84 };
+const CENTRE = { x: 180, y: 152 };
+const RADIUS = { x: 122, y: 86 };
 const SIZE = 27;
 
 /** More members would overlap. */
@@ -23,6 +23,21 @@ function place(i, all) {
   return { x: CENTRE.x + RADIUS.x * Math.cos(angle), y: CENTRE.y + RADIUS.y * Math.sin(angle) };
 }
 
+/** Draws a band behind the members of each zone, which are neighbours on the ring. */
+function drawZones(members, ring) {
+  const zones = [...new Set(members.map((member) => member.zone))].filter(Boolean);
+  for (const zone of zones) {
+    const own = members.filter((member) => member.zone === zone);
+    const [first, ...rest] = own.map((member) => place(members.indexOf(member), members.length));
+    const arcs = rest.map(({ x, y }) => `A${RADIUS.x},${RADIUS.y} 0 0 1 ${x},${y}`).join(' ');
+    draw('path', { class: own.every((member) => member.isSilent) ? 'band down' : 'band', d: `M${first.x},${first.y} h0 ${arcs}` }, ring);
+  }
+}
+
+function label(type, x, y, text, parent) {
+  draw('text', { class: type, x, y }, parent).textContent = text.length > MAX_NAME_LENGTH ? `${text.slice(0, MAX_NAME_LENGTH - 1)}…` : text;
+}
+
 /** Draws a line between two members' circles, leaving a gap at each end. */
 function line(from, to, type, parent) {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
@@ -37,7 +52,8 @@ export function showRing(cluster, shortName) {
   const { members, leaderMember, candidates } = cluster;
   const kind = (member) => (member.isSilent ? 'silent' : member === leaderMember ? 'leader' : member.role);
   const renderKey = JSON.stringify([
-    members.map((member) => [member.address, kind(member), member.term]),
+    members.map((member) => [member.address, member.zone, kind(member), member.term]),
+    Boolean(cluster.groups),
     candidates.map((each) => each.votes.map((vote) => vote.address)),
   ]);
   if (renderKey === last) return;
@@ -47,6 +63,7 @@ export function showRing(cluster, shortName) {
   ring.replaceChildren();
   ring.toggleAttribute('hidden', members.length > MAX_MEMBERS);
   const places = new Map(members.map((member, i) => [member.address, place(i, members.length)]));
+  drawZones(members, ring);
   if (members.length > 1) draw('ellipse', { class: 'orbit', cx: CENTRE.x, cy: CENTRE.y, rx: RADIUS.x, ry: RADIUS.y }, ring);
   for (const member of members) {
     if (leaderMember && member !== leaderMember && !member.isSilent) line(places.get(leaderMember.address), places.get(member.address), 'follows', ring);
@@ -61,10 +78,16 @@ export function showRing(cluster, shortName) {
     const node = draw('g', { class: `node ${kind(member)}` }, ring);
     if (member === leaderMember) draw('circle', { class: 'halo', cx: x, cy: y, r: SIZE + 5 }, node);
     draw('circle', { cx: x, cy: y, r: SIZE }, node);
-    draw('text', { class: 'term', x, y: y + 6 }, node).textContent = member.isSilent ? '✕' : (member.term ?? '');
-    const name = shortName(member);
-    const isAbove = members.length > 4 && y < CENTRE.y; // Below, the name would touch the next member.
-    draw('text', { class: 'who', x, y: isAbove ? y - SIZE - 10 : y + SIZE + 20 }, node).textContent =
-      name.length > MAX_NAME_LENGTH ? `${name.slice(0, MAX_NAME_LENGTH - 1)}…` : name;
+    if (member.isSilent) {
+      label('term', x, y + 5, 'down', node);
+    } else if (member.term !== undefined) {
+      label('unit', x, y - 6, 'term', node);
+      label('term', x, y + 12, String(member.term), node);
+    }
+    const isAbove = y < CENTRE.y - 1; // Below, the name would touch a line or the next member.
+    const top = isAbove ? y - SIZE - (member.zone ? 27 : 12) : y + SIZE + 22;
+    label('who', x, top, shortName(member), node);
+    if (member.zone) label('where', x, top + 14, `zone ${member.zone}`, node);
   }
+  if (cluster.groups) draw('text', { class: 'where', x: CENTRE.x, y: 320 }, ring).textContent = 'The leader and the terms are those of the default group.';
 }

@@ -1,5 +1,7 @@
 // Fetches the cluster's status from the node that served the page, or from the other members if that node is down.
 
+import { originOf } from './words.js';
+
 const POLL_TIMEOUT_MILLIS = 2500;
 const DATA_TIMEOUT_MILLIS = 30_000;
 
@@ -18,7 +20,7 @@ export class Source {
   authorization = null;
   mayChange = null; // the actions that the user may perform; known after the first response
   members = [];
-  events = []; // those of the node and those of groups, which are numbered separately
+  events = []; // those of the node and those of the cluster, which are numbered separately
   isAnswered = false; // whether the latest poll got a response
 
   login(user, password) {
@@ -39,7 +41,7 @@ export class Source {
 
   /** Returns the cluster's status from the first member that responds. */
   async ask() {
-    const others = this.members.map((address) => `${location.protocol}//${address}`);
+    const others = this.members.map(originOf);
     let refusal = null;
     for (const origin of new Set([this.at, this.home, ...others])) {
       try {
@@ -89,9 +91,9 @@ export class Source {
     }
   }
 
-  /** Returns the program's name and the last hour's metrics, from the node that is being polled. */
-  async history() {
-    return this.#json(`${this.at}/page/history`, POLL_TIMEOUT_MILLIS);
+  /** Returns the program's name and the last hour's metrics, by default from the node that is being polled. */
+  async history(address) {
+    return this.#json(`${address ? originOf(address) : this.at}/page/history`, POLL_TIMEOUT_MILLIS);
   }
 
   /** Returns the clone's lag as a standby, and whether it is fenced. */

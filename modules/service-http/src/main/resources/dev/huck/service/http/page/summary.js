@@ -1,7 +1,7 @@
 // Shows the headline with the cluster's state, and its throughput and latency.
 
 import { isEndangered, isUnavailable } from './problems.js';
-import { byId, count, duration, element, listOf, naturalOrder, plural, setText, snapshotProgress } from './words.js';
+import { byId, count, duration, element, listOf, naturalOrder, plural, rate, setText, snapshotProgress } from './words.js';
 
 const UNRESPONSIVE_AFTER_MILLIS = 1500;
 const SAMPLE_WINDOW_MILLIS = 5000;
@@ -13,7 +13,7 @@ function withHealth(member, health) {
   const isHeard = member.heard < UNRESPONSIVE_AFTER_MILLIS;
   if (isHeard) lastKnown.set(member.address, member);
   const node = health?.nodes.find((each) => each.id === member.id);
-  return { ...(isHeard ? {} : lastKnown.get(member.address)), ...member, zone: node?.zone ?? '', isSilent: !(node?.up ?? isHeard) };
+  return { ...(isHeard ? {} : lastKnown.get(member.address)), ...member, health: node ?? {}, zone: node?.zone ?? '', isSilent: !(node?.up ?? isHeard) };
 }
 
 /** Combines the cluster's health and the members' reports into one view. The reports add figures and votes. */
@@ -32,7 +32,8 @@ export function mergeReports(state) {
   const healthOfGroups = home ? [home, ...others.sort((a, b) => naturalOrder(a.name, b.name))] : [];
   const leaderMember = home ? members.find((member) => member.id === home.leader) : newest('leader')[0];
   const nameAt = (address) => members.find((member) => member.address === address)?.id ?? address;
-  return { ...state, members, present, term, candidates, leaderMember, healthOfGroups, nameAt };
+  const problems = state.health?.problems ?? [];
+  return { ...state, members, present, term, candidates, leaderMember, healthOfGroups, problems, nameAt };
 }
 
 /** Says which members are not responding, and which zones are lost with them. */
@@ -44,11 +45,14 @@ function attendance({ members, present }) {
   return `${listOf(silent.map((member) => member.id))} ${silent.length === 1 ? 'is' : 'are'} not responding${lost}`;
 }
 
+const problemCount = ({ problems }) => `The cluster has ${plural(problems.length, 'problem')}`;
+
 /** Returns the class, the headline and the sentence below it for a cluster with one group. */
 function headlineOfOneGroup(cluster, group) {
   const { present, candidates, term } = cluster;
   const inTerm = `Term ${count(term)}`;
-  if (group.leader && isEndangered(group)) return ['risk', 'The cluster is endangered', `${inTerm}, ${group.leader} is the leader; ${attendance(cluster)}.`];
+  const warning = isEndangered(group) ? 'The cluster is endangered' : cluster.problems.length > 0 && problemCount(cluster);
+  if (group.leader && warning) return ['risk', warning, `${inTerm}, ${group.leader} is the leader; ${attendance(cluster)}.`];
   if (group.leader) return ['', `${group.leader} is the leader`, `${inTerm}, ${attendance(cluster)}.`];
   const type = isUnavailable(group) ? 'bad' : 'risk';
   const needed = Math.floor(group.voters.length / 2) + 1;
@@ -79,6 +83,7 @@ function headline(cluster) {
     const n = groups.filter(test).length;
     if (n) return [type, `${count(n)} of ${count(groups.length)} groups ${n === 1 ? 'is' : 'are'} ${state}`, detail];
   }
+  if (cluster.problems.length) return ['risk', problemCount(cluster), detail];
   return ['', `All ${count(groups.length)} groups are healthy`, detail];
 }
 
@@ -106,14 +111,14 @@ export function metricsOf(cluster) {
   const before = samples[0];
   const seconds = (now.time - before.time) / 1000;
   const commands = mean(now, before, 'commands', 'command_nanos');
+  const perSecond = ({ number }) => (seconds > 0 ? number / seconds : 0);
+  const only = (address) => ({ members: [...now.members].filter(([each]) => each === address) });
   return {
-    rate: seconds > 0 ? commands.number / seconds : 0,
+    rate: perSecond(commands),
+    rateOf: (address) => perSecond(mean(only(address), before, 'commands', 'command_nanos')),
     command: commands.nanos,
     commit: mean(now, before, 'commits', 'commit_nanos').nanos,
-    sync: (address) => {
-      const only = (sample) => ({ members: new Map([...sample.members].filter(([each]) => each === address)) });
-      return mean(only(now), only(before), 'syncs', 'sync_nanos').nanos;
-    },
+    sync: (address) => mean(only(address), before, 'syncs', 'sync_nanos').nanos,
   };
 }
 
@@ -137,7 +142,7 @@ export function showSummary(cluster, metrics) {
   setText(byId('detail'), detail);
   byId('headline').className = type;
   document.title = `${title} – Huck`;
-  showMetric('Commands per second', metrics.rate < 10 ? String(Math.round(metrics.rate * 10) / 10) : count(Math.round(metrics.rate)));
+  showMetric('Commands per second', rate(metrics.rate));
   showMetric('Command latency', duration(metrics.command));
   showMetric('Commit latency', duration(metrics.commit));
 }

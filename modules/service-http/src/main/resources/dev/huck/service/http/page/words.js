@@ -8,6 +8,9 @@ export const count = (n) => counts.format(n);
 
 export const plural = (n, one, many = `${one}s`) => `${count(n)} ${n === 1 ? one : many}`;
 
+/** Formats a rate, with a decimal only if the rate is low. */
+export const rate = (value) => (value < 10 ? String(Math.round(value * 10) / 10) : count(Math.round(value)));
+
 /** Joins names as in a sentence, and cuts a long list. */
 export function listOf(names, limit = 8) {
   const shown = names.length > limit ? [...names.slice(0, limit - 1), `${count(names.length - limit + 1)} more`] : names;
@@ -50,6 +53,9 @@ export function shortener(members) {
   return (member) => (member.id === member.address && split(member.address)[kept]) || member.id;
 }
 
+/** Returns the URL of the member at an address, without a final slash. */
+export const originOf = (address) => `${location.protocol}//${address}`;
+
 export const byId = (id) => document.getElementById(id);
 
 export function element(tag, type = '', text = '') {
@@ -57,6 +63,12 @@ export function element(tag, type = '', text = '') {
   if (type) made.className = type;
   if (text) made.textContent = text;
   return made;
+}
+
+export function linkToPage(address, name) {
+  const link = element('a', '', `open the page of ${name}`);
+  link.href = `${originOf(address)}/`;
+  return link;
 }
 
 /** Sets an element's text only if it differs, so that a text selection survives and screen readers do not repeat it. */

@@ -86,6 +86,22 @@ final class HeadlessBrowser implements AutoCloseable {
         evaluate("document.querySelector('" + selector + "').click()");
     }
 
+    /** Lets JavaScript statements change the variable {@code state}, which holds each status that the page fetches. */
+    void rewriteStatus(String statements) {
+        driver.executeScript(
+                """
+                window.plainFetch ??= fetch.bind(window);
+                window.fetch = async (url, options) => {
+                  const response = await plainFetch(url, options);
+                  if (!url.includes('/page/cluster')) return response;
+                  const state = await response.json();
+                  %s
+                  return Response.json(state);
+                };
+                """
+                        .formatted(statements));
+    }
+
     void press(Keys key) {
         new Actions(driver).sendKeys(key).perform();
     }

@@ -30,6 +30,8 @@ class StatusPageBrowserTest {
     private static final String MARKUP = "<img/src=x/onerror=document.title='hit'>";
     private static final Path SCREENSHOTS = Path.of("target", "page");
     private static final int MAX_PAGE_BYTES = 100 << 10;
+    private static final String FITS_THE_SCREEN =
+            "document.documentElement.scrollWidth <= document.documentElement.clientWidth";
 
     private int nodeCount;
     private String password = "";
@@ -127,7 +129,7 @@ class StatusPageBrowserTest {
         browser.awaitText("#problems", "One failure would stop orders.");
         // The page's own node has no replica, so the size has come from another member.
         browser.awaitText("#replicas thead", "On disk");
-        assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+        assertEquals("true", browser.evaluate(FITS_THE_SCREEN));
         cluster.node(0).groups().drop("orders").toCompletableFuture().join();
         HeadlessBrowser.await("no table", () -> browser.text("#groups").isEmpty());
         assertEquals(List.of(), browser.consoleErrors());
@@ -150,7 +152,7 @@ class StatusPageBrowserTest {
     @Test
     void pageLeadsWithUnavailableGroupsThenEndangeredOnesThenTheBackup(@TempDir Path backups) throws IOException {
         startInZones(backups);
-        browser.emulateScreen(1200, 2350, false);
+        browser.emulateScreen(1400, 2350, false);
         open(0);
         browser.awaitText("#headline", "All 5 groups are healthy");
         browser.awaitText("#backup", "The last backup is");
@@ -158,6 +160,13 @@ class StatusPageBrowserTest {
                 "Zone a,n1,n4,Zone b,n2,n5,Zone c,n3,n6",
                 browser.evaluate("[...document.querySelectorAll('#members :is(.zone, .member)')]"
                         + ".map(each => each.textContent)"));
+        assertEquals("", browser.text("#members .log") + browser.text(".legend"));
+        browser.awaitText("#members", "commands per second");
+        browser.awaitText("#members .capacity", "iB free of");
+        assertEquals("3", browser.evaluate("document.querySelectorAll('#ring .band').length"));
+        assertTrue(browser.evaluate("document.querySelector('#ring .node').textContent")
+                .matches("term\\d+n1zone a"));
+        browser.awaitText("#replicas thead", "On disk");
 
         cluster.node(0)
                 .groups()
@@ -171,9 +180,15 @@ class StatusPageBrowserTest {
         browser.awaitText("#detail", "n3 and n6 are not responding, so zone c is down");
         browser.awaitText("#headline", "5 of 5 groups are endangered");
         browser.awaitText("#problems", "shard-0, shard-1, shard-2 and shard-3. Bring back n3 and n6.");
+        browser.awaitText("#events", "Zone c is down: n3, n6");
         browser.saveScreenshot(SCREENSHOTS.resolve("zone-dead.png"));
+        assertEquals(
+                browser.evaluate("getComputedStyle(document.querySelector('#members .role.silent')).color"),
+                browser.evaluate("getComputedStyle(document.querySelector('#replicas .down span')).backgroundColor"));
+        assertEveryColumnCanBeSeen();
 
         cluster.restart(5);
+        browser.awaitText("#events", "Zone c is responding again");
         browser.awaitText("#replicas tbody tr:nth-child(3) td", "ready");
         browser.awaitText("#replicas tbody tr:nth-child(4) td", "ready");
         cluster.kill(1);
@@ -188,17 +203,83 @@ class StatusPageBrowserTest {
         browser.awaitText("#events", "The members are now");
         String events = browser.text("#events");
         assertFalse(events.contains("127.0.0.1"), events);
+        assertEquals(1, events.lines().filter("n3 is not responding"::equals).count(), events);
+        assertTrue(events.contains("n6 is responding again"), events);
         List<String> memberships =
                 events.lines().filter(line -> line.contains("The members are")).toList();
         assertEquals(memberships.stream().distinct().toList(), memberships);
         browser.emulateScreen(360, 2000, true);
         browser.saveScreenshot(SCREENSHOTS.resolve("shard-dead-dark-360.png"));
-        assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+        assertEquals("true", browser.evaluate(FITS_THE_SCREEN));
         assertEquals(
                 "1",
                 browser.evaluate("new Set([...document.querySelectorAll('#events time')]"
                         + ".map(each => each.offsetWidth)).size"));
         assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    /** Adds the clone's figures, which make the table of groups wider, and then six more nodes. */
+    private void assertEveryColumnCanBeSeen() throws IOException {
+        String figures =
+                """
+                for (const member of state.members) {
+                  Object.assign(member, { 'group.shard-0.keys': 123456789, 'group.shard-0.data_bytes': 1e12 });
+                }
+                """;
+        browser.rewriteStatus(figures);
+        browser.awaitText("#replicas", "123,456,789");
+        String box = "document.querySelector('#groups .scroll')";
+        assertEquals("true", browser.evaluate(box + ".scrollWidth <= " + box + ".clientWidth"));
+
+        browser.rewriteStatus(
+                figures
+                        + """
+                const twin = (each) => ({ ...each, id: `${each.id}.huck.production.svc.example`, address: `${each.address}0` });
+                state.members.push(...state.members.map(twin));
+                state.health.nodes.push(...state.health.nodes.map(twin));
+                """);
+        browser.awaitText("#replicas thead", "n6.huck");
+        for (int width : new int[] {360, 800, 1200, 1400}) {
+            browser.emulateScreen(width, 2350, false);
+            browser.evaluate(box + ".scrollLeft = 1e6");
+            assertEquals("true", browser.evaluate(FITS_THE_SCREEN), width + " px");
+            for (String column : List.of("first-child", "last-child")) {
+                String cell = "document.querySelector('#replicas tbody tr > :" + column + "').getBoundingClientRect()";
+                assertEquals("true", browser.evaluate(cell + ".left >= 0 && " + cell + ".right <= innerWidth"));
+            }
+        }
+        browser.saveScreenshot(SCREENSHOTS.resolve("twelve-nodes.png"));
+        browser.rewriteStatus("");
+    }
+
+    @Test
+    void problemOfAnUnknownKindIsAWarningAndAnEarlierReleaseIsNone() throws IOException {
+        start();
+        open(0);
+        browser.awaitText("#members .version", "1.2.3");
+        browser.rewriteStatus("state.health.problems = [{ kind: 'new_kind', node: 'node1', text: \"" + MARKUP + "\" }];"
+                + "state.health.nodes.forEach((node) => (node.version = \"v" + MARKUP + "\"));");
+        browser.awaitText("#headline.risk", "The cluster has 1 problem");
+        assertEquals(MARKUP, browser.text("#problems .risk"));
+        browser.awaitText("#members", "new kind");
+        browser.awaitText("#members .version", "v" + MARKUP);
+        assertEquals("0", browser.evaluate("document.querySelectorAll('main img').length"));
+
+        browser.rewriteStatus(
+                """
+                const nodes = state.health.nodes.map(({ id, zone, up }) => ({ id, zone, up }));
+                state.health = { nodes, groups: state.health.groups };
+                """);
+        browser.awaitText("#headline", "is the leader");
+        browser.awaitText("#members .version", "not reported");
+        assertEquals("–", browser.text("#members .capacity"));
+        assertEquals("", browser.text("#problems") + browser.text("#notice"));
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    private void chooseCharts(String address) {
+        browser.evaluate("Object.assign(document.querySelector('#charted'), { value: '" + address + "' })"
+                + ".dispatchEvent(new Event('change'))");
     }
 
     @Test
@@ -222,7 +303,7 @@ class StatusPageBrowserTest {
             for (int width : new int[] {1200, 360}) {
                 browser.emulateScreen(width, width == 360 ? 1500 : 1100, isDark);
                 browser.saveScreenshot(SCREENSHOTS.resolve((isDark ? "dark-" : "light-") + width + ".png"));
-                assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+                assertEquals("true", browser.evaluate(FITS_THE_SCREEN));
             }
         }
         String files = "[...performance.getEntries()].filter(each => each.name.startsWith('http'))";
@@ -281,6 +362,9 @@ class StatusPageBrowserTest {
         int first = cluster.leader();
         open(first);
         browser.awaitText("#detail", "all 3 members are responding");
+        chooseCharts(address((first + 1) % 3));
+        browser.awaitText("#measured", "of " + id((first + 1) % 3));
+        browser.awaitText("#charts", "Throughput");
         String gone = address(first);
         cluster.kill(first);
         browser.awaitText("#notice", gone + " is not responding");
@@ -290,6 +374,7 @@ class StatusPageBrowserTest {
         browser.awaitText("#detail", "not responding");
         browser.awaitText("#members", "is not responding");
         browser.awaitText("#problems", "One more failure would stop the cluster. Bring back " + id(first));
+        browser.awaitText("#events", id(first) + " is not responding");
 
         cluster.killLeader();
         browser.awaitText("#headline", "No leader");
@@ -309,6 +394,11 @@ class StatusPageBrowserTest {
         try (PathPrefixProxy proxy = new PathPrefixProxy("/huck/", address(cluster.leader()))) {
             browser.open(proxy.url());
             browser.awaitText("#detail", "all 3 members are responding");
+            // The other members refuse the proxy's origin.
+            String other = address((cluster.leader() + 1) % 3);
+            chooseCharts(other);
+            browser.awaitText("#uncharted a", "open the page of");
+            assertEquals("http://" + other + "/", browser.evaluate("document.querySelector('#uncharted a').href"));
             browser.awaitText("#add", "Add");
             browser.click("#add");
             browser.evaluate("document.querySelector('#address').value = 'no address'");
