@@ -33,6 +33,11 @@ public final class BackgroundProgram implements AutoCloseable {
         process = builder.start();
     }
 
+    /** Returns the process, for example to send it a signal. */
+    public Process process() {
+        return process;
+    }
+
     public String output() throws IOException {
         return Files.readString(output);
     }

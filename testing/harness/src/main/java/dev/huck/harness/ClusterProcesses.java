@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of node processes on this machine, with methods that wait for a leader, for voters and for replication. */
@@ -31,6 +32,7 @@ public final class ClusterProcesses implements AutoCloseable {
     private String launcher = "clone";
     private String jvmFlags = NodeProcess.FAST_START_JVM_FLAGS;
     private NodeProcess.ConnectionFactory dialer = NodeProcess.ConnectionFactory.PLAIN;
+    private Consumer<NodeProcess> customizer = node -> {};
 
     /**
      * Creates an empty cluster whose nodes will listen on the loopback interface.
@@ -148,6 +150,7 @@ public final class ClusterProcesses implements AutoCloseable {
                 .wrapWith(place.commandPrefix())
                 .jvm(jvmFlags)
                 .connectWith(dialer));
+        customizer.accept(node);
         return node;
     }
 
@@ -166,6 +169,11 @@ public final class ClusterProcesses implements AutoCloseable {
     public ClusterProcesses connectWith(NodeProcess.ConnectionFactory other) {
         dialer = other;
         return this;
+    }
+
+    /** Sets what is done to each node that is added later, before its first start. */
+    public void customizeWith(Consumer<NodeProcess> other) {
+        customizer = other;
     }
 
     /** Returns the command-line options that all nodes share. */

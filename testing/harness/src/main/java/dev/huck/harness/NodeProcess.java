@@ -141,12 +141,13 @@ public final class NodeProcess implements AutoCloseable {
         return this;
     }
 
-    /** Removes an option and its value for later starts. */
+    /** Removes an option and its value, if the node has them, for later starts. */
     public NodeProcess withoutOption(String option) {
         List<String> changed = new ArrayList<>(options);
         int at = changed.indexOf(option);
-        changed.remove(at + 1);
-        changed.remove(at);
+        if (at >= 0) {
+            changed.subList(at, at + 2).clear();
+        }
         options = List.copyOf(changed);
         return this;
     }

@@ -53,6 +53,11 @@ public final class RedisProcess implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
+    /** Returns the process, for example to send it a signal. */
+    public Process process() {
+        return process;
+    }
+
     public long pid() {
         return process.pid();
     }

@@ -23,7 +23,19 @@ enum CampaignFaultKind {
     ADD("a node joins, then another one leaves"),
     REPLACE("a node is replaced by a new one, in one step"),
     DEMOTE("a voter is demoted to learner and promoted again"),
-    KILL_DURING_REPLACE("kill -9 of the leader while a node is being replaced");
+    KILL_DURING_REPLACE("kill -9 of the leader while a node is being replaced"),
+
+    // Only a mix has the faults from here on.
+    WRONG_CLOCK("one node's wall clock is ahead or behind, by a second to years, sometimes across a restart"),
+    CUT_PAIR("two nodes do not reach each other"),
+    LOSE_LARGE_PACKETS("the link between two nodes loses all packets of a kilobyte or more"),
+    STALL_PEER("SIGSTOP of a node while many megabytes are written"),
+    STALL_FOLLOWER("SIGSTOP of Redis, follow or the standby while many megabytes are written"),
+    STALL_LOG("nobody reads a node's standard error while another node stops"),
+    LOSE_DISK("a node returns with an empty directory and --readmit"),
+    MOVE_SHARDS("replicas of shards move between the nodes"),
+    LARGE_TRANSACTION("a short transaction stores a large sorted set many times"),
+    RESTART("SIGTERM of a node as soon as RAFT CANSTOP allows it");
 
     private final String description;
 
@@ -39,8 +51,17 @@ enum CampaignFaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    boolean needsMix() {
+        return compareTo(WRONG_CLOCK) >= 0;
+    }
+
     boolean isPartition() {
-        return this == ISOLATE_LEADER || this == KILL_ISOLATED_LEADER || this == HALVES || this == BRIDGE;
+        return this == ISOLATE_LEADER
+                || this == KILL_ISOLATED_LEADER
+                || this == HALVES
+                || this == BRIDGE
+                || this == CUT_PAIR
+                || this == LOSE_LARGE_PACKETS;
     }
 
     /** Whether this fault removes a node, which a cluster refuses while the node has replicas. */

@@ -1,7 +1,6 @@
 package dev.huck.system.campaign;
 
 import dev.huck.harness.ClusterProcesses;
-import dev.huck.system.campaign.RecordedOperation.Completion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Injects one fault after another into a cluster of real processes while clients write and read. */
 final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
-    private static final int HOLD_MILLIS = 1_500;
+    static final int HOLD_MILLIS = 1_500;
 
     /** The fault waits up to this long, so that it meets the first move at any step. */
     private static final int MAX_MOVE_MILLIS = 1_500;
@@ -23,12 +22,9 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     private final DataLayout layout;
     private final int size;
     private final List<CampaignFaultKind> faults;
-    private final Path folder;
     private final PartitionableNetwork network;
     private final ClusterProcesses cluster;
-    private final FinalValueChecker finalValues = new FinalValueChecker();
-
-    private boolean healthy = true;
+    private final CheckedCycles cycles;
 
     FaultCampaign(
             long seed,
@@ -44,7 +40,6 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
         this.size = size;
         this.layout = layout;
         this.faults = List.copyOf(faults);
-        this.folder = folder;
         this.network = network;
         List<String> options = new ArrayList<>(
                 List.of("--engine", engine, "--consistency", "high", "--durability", "high", "--follower-reads"));
@@ -57,6 +52,7 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
         options.addAll(layout.nodeOptions());
         this.cluster = new ClusterProcesses(folder.resolve("nodes"), network, options.toArray(String[]::new));
         cluster.jvm(jvm);
+        this.cycles = new CheckedCycles(cluster, folder, violation -> System.out.println("  " + violation));
     }
 
     @Override
@@ -77,54 +73,9 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
 
     @Override
     public FaultCycleResult run(int number, long cycleSeed) throws Exception {
-        long begin = System.nanoTime();
         CampaignFaultKind kind = fault(number);
         FaultCycle cycle = new FaultCycle(number, random -> inject(kind, random), cluster, cycleSeed, layout);
-        if (kind == CampaignFaultKind.PAUSE_MAJORITY) {
-            cycle.expectNoReadsDuringFault();
-        }
-        ReplicaMover mover = layout.hasManyGroups() ? new ReplicaMover(cluster, ~cycleSeed) : null;
-        try {
-            cycle.run();
-        } finally {
-            if (mover != null) {
-                mover.stop();
-            }
-        }
-        healthy = cycle.isHealthy() && (mover == null || mover.awaitSettled());
-        List<String> violations = new ArrayList<>(cycle.violations());
-        if (mover != null) {
-            violations.addAll(mover.violations());
-        }
-        OperationHistory history = cycle.history();
-        if (healthy) {
-            finalValues.recordFinalReads(cluster, history);
-        }
-        HistoryChecker.CheckResult findings = HistoryChecker.check(history.calls());
-        violations.addAll(findings.violations());
-        if (!violations.isEmpty()) {
-            Path kept = folder.resolve("histories").resolve("cycle-" + number + ".tsv");
-            history.write(kept);
-            violations.forEach(violation -> System.out.println("  " + violation));
-            System.out.println("  history: " + kept);
-        }
-        List<RecordedOperation> calls = history.calls();
-        return new FaultCycleResult(
-                number,
-                cycleSeed,
-                kind,
-                calls.size(),
-                calls.stream().filter(RecordedOperation::isAcknowledgedWrite).count(),
-                calls.stream()
-                        .filter(call -> call.outcome() == Completion.UNKNOWN)
-                        .count(),
-                findings.lost(),
-                findings.stale(),
-                violations.size(),
-                cycle.unavailableMillis(),
-                cycle.longestGapMillis(),
-                (System.nanoTime() - begin) / 1e9,
-                mover == null ? 0 : mover.moves());
+        return cycles.run(number, cycleSeed, kind, cycle, layout.hasManyGroups());
     }
 
     private InjectedFault inject(CampaignFaultKind kind, Random random) throws Exception {
@@ -133,20 +84,17 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
         }
         InjectedFault fault = new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind);
         boolean mayStopGroup = layout.hasManyGroups() && kind.affectsLargestMinority();
-        return mayStopGroup
-                ? new InjectedFault(
-                        fault.startNanos(), fault.effectiveNanos(), fault.holdMillis(), false, fault.healer())
-                : fault;
+        return mayStopGroup ? fault.withoutMajority() : fault;
     }
 
     @Override
     public boolean isHealthy() {
-        return healthy;
+        return cycles.isHealthy();
     }
 
     @Override
     public List<String> changedKeys() throws Exception {
-        return finalValues.changedKeys(cluster);
+        return cycles.changedKeys();
     }
 
     @Override

@@ -40,6 +40,11 @@ public final class FaultCampaignOptions {
         return seed;
     }
 
+    /** Opens the ledger; returns null if there is none. */
+    ResumableRunLedgerFile openLedger() throws IOException {
+        return ledger == null ? null : ResumableRunLedgerFile.open(ledger);
+    }
+
     /** Returns the field of a ledger line that names the planted bug, with a leading space; empty without a bug. */
     public String plantedField() {
         return planted == null ? "" : " planted=" + planted;
@@ -67,7 +72,7 @@ public final class FaultCampaignOptions {
             ToLongFunction<R> violations,
             Function<List<R>, String> summary)
             throws Exception {
-        try (ResumableRunLedgerFile file = ledger == null ? null : ResumableRunLedgerFile.open(ledger)) {
+        try (ResumableRunLedgerFile file = openLedger()) {
             List<R> done = new ArrayList<>();
             for (String line : file == null ? List.<String>of() : file.lines()) {
                 if (line.endsWith(suffix)) {

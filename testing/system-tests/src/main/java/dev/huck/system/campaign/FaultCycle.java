@@ -24,6 +24,7 @@ public final class FaultCycle {
     private final int size;
     private final OperationHistory history = new OperationHistory();
     private final List<String> violations = new ArrayList<>();
+    private WorkloadClient.Profile profile = WorkloadClient.Profile.FAST;
     private boolean expectsNoReads;
     private boolean healthy;
     private long unavailable;
@@ -62,11 +63,16 @@ public final class FaultCycle {
         expectsNoReads = true;
     }
 
+    FaultCycle withClients(WorkloadClient.Profile other) {
+        profile = other;
+        return this;
+    }
+
     public void run() throws Exception {
         List<WorkloadClient> clients = new ArrayList<>();
         for (int i = 0; i < clientCount; i++) {
             WorkloadGenerator own = keys.get(i * keys.size() / clientCount);
-            clients.add(new WorkloadClient(i, own, cluster::nodes, history, random.nextLong()));
+            clients.add(new WorkloadClient(i, own, cluster::nodes, history, profile, random.nextLong()));
         }
         try {
             injectAndRecover();

@@ -60,6 +60,7 @@ final class FaultInjector {
             case DEMOTE -> demote(shuffled(with(leader, others)).get(0));
             case KILL_DURING_REPLACE ->
                 killDuringReplace(leader, shuffled(with(leader, others)).get(0));
+            default -> throw new IllegalArgumentException("only a mix has the fault " + kind.label());
         };
     }
 
@@ -74,7 +75,7 @@ final class FaultInjector {
         return nodes;
     }
 
-    private InjectedFault kill(List<NodeProcess> victims) throws Exception {
+    InjectedFault kill(List<NodeProcess> victims) throws Exception {
         List<NodeProcess> dead = List.copyOf(victims);
         for (NodeProcess node : dead) {
             node.markStderr("killed");
@@ -99,7 +100,7 @@ final class FaultInjector {
         }
     }
 
-    private InjectedFault pause(List<NodeProcess> victims) throws Exception {
+    InjectedFault pause(List<NodeProcess> victims) throws Exception {
         List<NodeProcess> paused = List.copyOf(victims);
         long begun = System.nanoTime();
         for (NodeProcess node : paused) {
@@ -117,7 +118,7 @@ final class FaultInjector {
         return minHoldMillis + random.nextInt(minHoldMillis);
     }
 
-    private InjectedFault partition(List<NodeProcess> one, List<NodeProcess> other) throws Exception {
+    InjectedFault partition(List<NodeProcess> one, List<NodeProcess> other) throws Exception {
         long begun = System.nanoTime();
         network.cut(Set.copyOf(one), Set.copyOf(other));
         return new InjectedFault(begun, System.nanoTime(), randomHoldMillis(), true, network::heal);

@@ -82,6 +82,9 @@ final class HuckCampaign implements Callable<Integer> {
     @Mixin
     private final FaultCampaignOptions options = new FaultCampaignOptions();
 
+    @Mixin
+    private final MixOptions mix = new MixOptions();
+
     @Spec
     private CommandLine.Model.CommandSpec command;
 
@@ -93,6 +96,9 @@ final class HuckCampaign implements Callable<Integer> {
         CommandLine line = new CommandLine(new HuckCampaign());
         StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
         for (CampaignFaultKind kind : CampaignFaultKind.values()) {
+            if (kind == CampaignFaultKind.WRONG_CLOCK) {
+                kinds.append("Only with --mix:%n");
+            }
             kinds.append(String.format(Locale.ROOT, "  %-22s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
@@ -108,6 +114,10 @@ final class HuckCampaign implements Callable<Integer> {
             System.out.println("violations=" + violations.size());
             return violations.isEmpty() ? 0 : 1;
         }
+        mix.refuseUnfitOptions(command.commandLine());
+        if (mix.isChosen()) {
+            return mix.run(options, kinds(), folder);
+        }
         if (!List.of("segment", "lmdb", "chronicle").contains(backend)) {
             throw new ParameterException(
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
@@ -121,6 +131,9 @@ final class HuckCampaign implements Callable<Integer> {
                     "give either --groups or --shards a positive number, with --nodes 4 or more, so that replicas can move");
         }
         Set<CampaignFaultKind> kinds = kinds();
+        if (kinds.removeIf(CampaignFaultKind::needsMix) && !faults.equals("all")) {
+            throw new ParameterException(command.commandLine(), "the faults from wrong-clock on need --mix");
+        }
         if (layout().hasManyGroups() && kinds.removeIf(CampaignFaultKind::removesNode) && !faults.equals("all")) {
             throw new ParameterException(
                     command.commandLine(),

@@ -14,6 +14,11 @@ import java.util.Random;
 public record InjectedFault(
         long startNanos, long effectiveNanos, int holdMillis, boolean majorityAvailable, Healer healer) {
 
+    /** Returns this fault without the demand that writes succeed before it is healed. */
+    InjectedFault withoutMajority() {
+        return new InjectedFault(startNanos, effectiveNanos, holdMillis, false, healer);
+    }
+
     /** Undoes a fault. */
     @FunctionalInterface
     public interface Healer {

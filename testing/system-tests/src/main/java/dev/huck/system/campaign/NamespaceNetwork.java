@@ -20,10 +20,12 @@ import java.util.regex.Pattern;
  * contain this process's pid, so that a later run can recognise the leftovers of a dead run.
  *
  * <p>A link is cut by giving the sender a nonexistent MAC address for its neighbour: packets are silently lost, in one
- * direction if desired, and no connection is reset. This needs only iproute2.
+ * direction if desired, and no connection is reset. Large packets are lost in a queue of length zero at the
+ * receiver's port of the bridge. Both need only iproute2.
  */
 final class NamespaceNetwork implements PartitionableNetwork {
     private static final String BLACK_HOLE_MAC = "02:00:00:00:00:00";
+    private static final String BRIDGE_MAC = "02:00:00:00:00:01";
     private static final int PORT = 7481;
     private static final Pattern NAMESPACE = Pattern.compile("huck-(\\d+)-\\d+\\b.*");
     private static final Pattern BRIDGE = Pattern.compile("\\d+: hukb(\\d+)[:@].*");
@@ -36,6 +38,8 @@ final class NamespaceNetwork implements PartitionableNetwork {
     private final String bridge = "hukb" + pid;
     private final String net;
     private final Map<String, String> namespaces = new TreeMap<>(); // by host address
+    private final Map<String, String> bridgePorts = new TreeMap<>(); // by host address
+    private final Set<String> lossyPorts = new TreeSet<>();
     // This maps each sender to the hosts that it cannot reach.
     private final Map<String, Set<String>> cuts = new TreeMap<>();
 
@@ -68,7 +72,8 @@ final class NamespaceNetwork implements PartitionableNetwork {
         }
         NamespaceNetwork network = new NamespaceNetwork(ADDRESS_PREFIX + third + ".");
         try {
-            ip("link", "add", network.bridge, "type", "bridge");
+            // A bridge without an address of its own changes it as ports are added, which interrupts the clients.
+            ip("link", "add", network.bridge, "address", BRIDGE_MAC, "type", "bridge");
             ip("address", "add", network.net + "1/24", "dev", network.bridge);
             ip("link", "set", network.bridge, "up");
         } catch (IOException e) {
@@ -88,6 +93,7 @@ final class NamespaceNetwork implements PartitionableNetwork {
         ip("netns", "add", namespace);
         namespaces.put(host, namespace);
         ip("link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", namespace);
+        bridgePorts.put(host, outside);
         ip("link", "set", outside, "master", bridge, "up");
         ip("-n", namespace, "address", "add", host + "/24", "dev", "eth0");
         ip("-n", namespace, "link", "set", "eth0", "up");
@@ -112,7 +118,31 @@ final class NamespaceNetwork implements PartitionableNetwork {
     }
 
     @Override
+    public void loseLargePackets(NodeProcess one, NodeProcess other) throws IOException {
+        dropLargePackets(one.host(), bridgePorts.get(other.host()));
+        dropLargePackets(other.host(), bridgePorts.get(one.host()));
+    }
+
+    private void dropLargePackets(String sender, String port) throws IOException {
+        if (lossyPorts.add(port)) {
+            tc("qdisc add dev " + port + " root handle 1: htb");
+            tc("class add dev " + port + " parent 1: classid 1:1 htb rate 1gbit quantum 1514");
+            tc("qdisc add dev " + port + " parent 1:1 pfifo limit 0");
+        }
+        // A filter can only mask, so there is one for each high bit of the length in the IP header.
+        for (int bit = 1 << 10; bit < 1 << 16; bit <<= 1) {
+            tc(String.format(
+                    "filter add dev %s parent 1: protocol ip u32 match ip src %s match u16 %#x %#x at 2 flowid 1:1",
+                    port, sender, bit, bit));
+        }
+    }
+
+    @Override
     public void heal() throws IOException {
+        for (String port : lossyPorts) {
+            tc("qdisc delete dev " + port + " root");
+        }
+        lossyPorts.clear();
         updateCutNeighbours("delete", "");
         cuts.clear();
     }
@@ -172,8 +202,16 @@ final class NamespaceNetwork implements PartitionableNetwork {
         return ProcessHandle.of(Long.parseLong(pid)).isEmpty();
     }
 
+    private static void tc(String arguments) throws IOException {
+        run("tc", arguments.split(" "));
+    }
+
     private static String ip(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("ip"));
+        return run("ip", arguments);
+    }
+
+    private static String run(String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program));
         command.addAll(List.of(arguments));
         return finish(new ProcessBuilder(command).redirectErrorStream(true).start(), String.join(" ", command));
     }

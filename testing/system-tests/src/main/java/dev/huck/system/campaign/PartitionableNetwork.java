@@ -16,7 +16,10 @@ interface PartitionableNetwork extends NodeLocator, AutoCloseable {
     /** Silently drops all packets between the two sets of nodes, in both directions. */
     void cut(Set<NodeProcess> these, Set<NodeProcess> those) throws Exception;
 
-    /** Removes all partitions. */
+    /** Silently drops the packets of 1,024 bytes or more between two nodes, in both directions, as a wrong MTU does. */
+    void loseLargePackets(NodeProcess one, NodeProcess other) throws Exception;
+
+    /** Repairs all links. */
     void heal() throws Exception;
 
     @Override
@@ -37,6 +40,11 @@ interface PartitionableNetwork extends NodeLocator, AutoCloseable {
 
             @Override
             public void cut(Set<NodeProcess> these, Set<NodeProcess> those) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void loseLargePackets(NodeProcess one, NodeProcess other) {
                 throw new UnsupportedOperationException();
             }
 

@@ -7,6 +7,7 @@ import dev.huck.system.campaign.RecordedOperation.Completion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -14,10 +15,20 @@ import java.util.function.Supplier;
  * clients. Each odd-numbered client reads from one fixed node, even a faulty one, because stale reads would show there.
  */
 final class WorkloadClient {
-    private static final int TIMEOUT_MILLIS = 1_000;
-    private static final int MAX_THINK_MILLIS = 8;
-    private static final int RETRY_MILLIS = 5;
+    /**
+     * How the clients of a cycle behave.
+     *
+     * @param timeoutMillis how long a client waits for a reply
+     * @param maxThinkMillis the longest pause between two commands
+     * @param retryMillis the pause after a command was refused
+     * @param clusterAddress the address at which every third client connects to a node, such as a cluster port
+     */
+    record Profile(
+            int timeoutMillis, int maxThinkMillis, int retryMillis, Function<NodeProcess, String> clusterAddress) {
+        static final Profile FAST = new Profile(1_000, 8, 5, NodeProcess::address);
+    }
 
+    private final Profile profile;
     private final int number;
     private final WorkloadGenerator keys;
     private final Supplier<List<NodeProcess>> nodes;
@@ -54,7 +65,9 @@ final class WorkloadClient {
             WorkloadGenerator keys,
             Supplier<List<NodeProcess>> nodes,
             OperationHistory history,
+            Profile profile,
             long seed) {
+        this.profile = profile;
         this.number = number;
         this.keys = keys;
         this.nodes = nodes;
@@ -72,7 +85,7 @@ final class WorkloadClient {
             while (!stopped) {
                 WorkloadGenerator.Request request = keys.next(random);
                 call(request, request.kind() == CommandType.GET ? readConnection : leaderConnection);
-                sleep(random.nextInt(MAX_THINK_MILLIS));
+                sleep(random.nextInt(profile.maxThinkMillis()));
             }
         } catch (RuntimeException | Error e) {
             failure = e;
@@ -121,17 +134,18 @@ final class WorkloadClient {
             List<NodeProcess> all = nodes.get();
             // A read-only connection always goes to the same node.
             int which = connection == leaderConnection ? nextNode++ : number;
-            connection.address = all.get(Math.floorMod(which, all.size())).address();
+            NodeProcess node = all.get(Math.floorMod(which, all.size()));
+            connection.address = number % 3 == 2 ? profile.clusterAddress().apply(node) : node.address();
         }
         int colon = connection.address.lastIndexOf(':');
         String host = connection.address.substring(0, colon);
         try {
-            connection.wire =
-                    new RespTestClient(host, Integer.parseInt(connection.address.substring(colon + 1)), TIMEOUT_MILLIS);
+            connection.wire = new RespTestClient(
+                    host, Integer.parseInt(connection.address.substring(colon + 1)), profile.timeoutMillis());
             return keys.group().isEmpty() || selectGroup(connection);
         } catch (IOException e) {
             connection.disconnect("");
-            sleep(RETRY_MILLIS);
+            sleep(profile.retryMillis());
             return false;
         }
     }
@@ -162,14 +176,19 @@ final class WorkloadClient {
      * Whether an error guarantees that the command was not and will not be executed. Also disconnects, and follows a
      * redirect.
      */
-    private static boolean isRefused(String error, NodeConnection connection) {
+    private boolean isRefused(String error, NodeConnection connection) {
         if (error.startsWith("TRY ")) {
             connection.disconnect(error.substring(4));
             return true;
         }
+        if (error.startsWith("MOVED ")) {
+            connection.disconnect(error.substring(error.lastIndexOf(' ') + 1));
+            sleep(profile.retryMillis());
+            return true;
+        }
         connection.disconnect("");
-        if (error.startsWith("CLUSTERDOWN ") || error.startsWith("BUSY ")) {
-            sleep(RETRY_MILLIS);
+        if (error.startsWith("CLUSTERDOWN ") || error.startsWith("LOADING ") || error.startsWith("BUSY ")) {
+            sleep(profile.retryMillis());
             return true;
         }
         if (error.startsWith("UNKNOWN ")) {
