@@ -42,9 +42,9 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, Li
      * @param address the node's address
      * @param zone see {@link Options#zone}
      * @param leaderPriority see {@link Options#leaderPriority}
-     * @param isUp whether the node responds
+     * @param isUp whether the node responds, directly or through another member
      * @param details empty if the node does not respond, or runs an earlier release
-     * @param unreached the ids of the running nodes with which this one can't exchange messages of every size
+     * @param unreached the ids of the running nodes with which this one is not known to exchange messages of every size
      */
     public record NodeHealth(
             String id,
@@ -141,8 +141,9 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, Li
     }
 
     /**
-     * Returns the groups that would have no healthy majority without some of their running voters. A group with one
-     * or two voters needs each of them.
+     * Returns the groups that would have no healthy majority without some of their running voters. The voters of a
+     * majority must all reach each other, because any of them may be the only one that can win an election. A group with
+     * one or two voters needs each of them.
      *
      * @param stopped the ids of the nodes that would stop
      * @return the names of the groups; empty if the nodes may stop
@@ -153,21 +154,65 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, Li
                 .map(NodeHealth::id)
                 .toList();
         return groups.stream()
-                .filter(group -> {
-                    long left = group.healthyVoters().stream()
-                            .filter(node -> !stopped.contains(node))
-                            .count();
-                    return group.voters().stream().anyMatch(running::contains)
-                            && 2 * left <= group.voters().size();
-                })
+                .filter(group -> group.voters().stream().anyMatch(running::contains)
+                        && !hasConnected(group.voters().size() / 2 + 1, healthyWithout(group, stopped)))
                 .map(GroupHealth::name)
+                .toList();
+    }
+
+    private static List<String> healthyWithout(GroupHealth group, Collection<String> stopped) {
+        return group.healthyVoters().stream()
+                .filter(node -> !stopped.contains(node))
+                .toList();
+    }
+
+    /** Whether the given number of the candidates all reach each other. */
+    private boolean hasConnected(int needed, List<String> candidates) {
+        if (needed == 0) {
+            return true;
+        }
+        for (int i = 0; i + needed <= candidates.size(); i++) {
+            String first = candidates.get(i);
+            List<String> reached = candidates.subList(i + 1, candidates.size()).stream()
+                    .filter(other -> areConnected(first, other))
+                    .toList();
+            if (hasConnected(needed - 1, reached)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean areConnected(String one, String other) {
+        return nodes.stream()
+                .noneMatch(node -> (node.id().equals(one) && node.unreached().contains(other))
+                        || (node.id().equals(other) && node.unreached().contains(one)));
+    }
+
+    /**
+     * Tells an operator why the nodes of a zone must not stop now; see {@link #groupsThatNeed}.
+     *
+     * @param zone see {@link Options#zone}
+     * @return the reason, which names the groups; empty if the nodes may stop
+     */
+    public Optional<String> objectionToStoppingZone(String zone) {
+        List<String> ids = idsIn(zone);
+        return ids.isEmpty() && !nodes.isEmpty()
+                ? Optional.of("no member is in the zone '" + zone.replaceAll("\\s", " ") + "'")
+                : objectionToStopping(ids);
+    }
+
+    private List<String> idsIn(String zone) {
+        return nodes.stream()
+                .filter(node -> node.zone().equals(Optional.of(zone)))
+                .map(NodeHealth::id)
                 .toList();
     }
 
     /**
      * Tells an operator why some nodes must not stop now; see {@link #groupsThatNeed}.
      *
-     * @param stopped the ids or addresses of the nodes that would stop
+     * @param stopped the ids or addresses of the nodes that would stop; any other name means the nodes of that zone
      * @return the reason, which names the groups; empty if the nodes may stop
      */
     public Optional<String> objectionToStopping(Collection<String> stopped) {
@@ -179,10 +224,12 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, Li
             Optional<NodeHealth> named = nodes.stream()
                     .filter(node -> node.id().equals(name) || node.address().equals(name))
                     .findFirst();
-            if (named.isEmpty()) {
-                return Optional.of("no member has the id or address '" + name.replaceAll("\\s", " ") + "'");
+            List<String> meant = named.map(node -> List.of(node.id())).orElseGet(() -> idsIn(name));
+            if (meant.isEmpty()) {
+                return Optional.of(
+                        "no member has the id or address '" + name.replaceAll("\\s", " ") + "', or is in such a zone");
             }
-            ids.add(named.get().id());
+            ids.addAll(meant);
         }
         Set<String> needing = Set.copyOf(groupsThatNeed(ids));
         return needing.isEmpty()
@@ -190,12 +237,20 @@ public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, Li
                 : Optional.of("these groups would have no majority without " + String.join(", ", ids) + ": "
                         + groups.stream()
                                 .filter(group -> needing.contains(group.name()))
-                                .map(group -> group.name() + " (" + describeVoters(group) + ")")
+                                .map(group -> group.name() + " (" + describeVoters(group, ids) + ")")
                                 .collect(Collectors.joining(", ")));
     }
 
-    private static String describeVoters(GroupHealth group) {
+    private String describeVoters(GroupHealth group, List<String> stopped) {
         int voters = group.voters().size();
+        List<String> left = healthyWithout(group, stopped);
+        if (2 * left.size() > voters) {
+            return left.stream()
+                    .flatMap(one -> left.stream()
+                            .filter(other -> one.compareTo(other) < 0 && !areConnected(one, other))
+                            .map(other -> one + " and " + other + " don't reach each other"))
+                    .collect(Collectors.joining("; "));
+        }
         return voters < 3
                 ? (voters == 1 ? "has one voter" : "has two voters") + " and needs three to spare one"
                 : group.healthyVoters().size() + " of " + voters + " voters are healthy now";

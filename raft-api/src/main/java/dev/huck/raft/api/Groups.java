@@ -75,7 +75,8 @@ public interface Groups {
     /**
      * Moves replicas, one at a time, until all nodes that are not drained have about equally many.
      *
-     * @return completed when no move is left; see {@link #placement} for the progress
+     * @return completed when no move is left, and failed if a group is unavailable then; see {@link #placement} for the
+     *     progress
      */
     CompletionStage<Void> rebalance();
 

@@ -10,7 +10,8 @@ import java.util.List;
 public record Health(List<Check> checks) {
     /**
      * The name of the check whether the node knows a leader. This check fails on all nodes at once while the cluster
-     * has no leader.
+     * has no leader. With shards, it also passes on a node that is cut off from the default group's leader, but is served by
+     * every shard.
      */
     public static final String LEADER = "leader";
 
@@ -52,6 +53,13 @@ public record Health(List<Check> checks) {
      */
     public static final String DATA = "data";
 
+    /**
+     * The name of the check that a node has only while the cluster's last status has a {@link NodeProblem} of this node or
+     * its links, such as a full disk. The node still serves most commands, and all nodes may have the same problem, so the
+     * check does not count for {@link #isReady}.
+     */
+    public static final String PROBLEMS = "problems";
+
     /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);
@@ -69,10 +77,10 @@ public record Health(List<Check> checks) {
     /**
      * Whether clients should be sent to this node.
      *
-     * @return whether all checks other than {@link #SNAPSHOTS}, {@link #BACKUPS} and {@link #GROUPS} have passed
+     * @return whether all checks other than {@link #SNAPSHOTS}, {@link #BACKUPS}, {@link #GROUPS} and {@link #PROBLEMS} have passed
      */
     public boolean isReady() {
-        return without(SNAPSHOTS).without(BACKUPS).without(GROUPS).checks.stream()
+        return without(SNAPSHOTS).without(BACKUPS).without(GROUPS).without(PROBLEMS).checks.stream()
                 .allMatch(Check::passed);
     }
 

@@ -96,6 +96,9 @@ final class RedconTransport implements Transport {
     /** Separate links for control frames such as heartbeats, so that long commands do not delay them. */
     private final ConcurrentHashMap<String, PeerLink> controlLinks = new ConcurrentHashMap<>();
 
+    /** Separate links for probes, because a packet that is too large for the network stalls its connection. */
+    private final ConcurrentHashMap<String, PeerLink> probeLinks = new ConcurrentHashMap<>();
+
     /** All accepted connections: clients, peers, and those whose kind is not known yet. */
     private final ChannelGroup accepted =
             new DefaultChannelGroup(threads.group().next());
@@ -259,6 +262,13 @@ final class RedconTransport implements Transport {
         send(peer, lane, OutboundFrame.of(group, parts));
     }
 
+    @Override
+    public void sendProbe(String peer, byte[] frame) {
+        if (!closed.get()) {
+            probeLinks.computeIfAbsent(peer, to -> link(to, false)).send(Lane.APPEND, OutboundFrame.of(frame));
+        }
+    }
+
     private void send(String peer, Lane lane, OutboundFrame frame) {
         if (!closed.get()) {
             boolean isUrgent = lane == Lane.CONTROL;
@@ -269,8 +279,8 @@ final class RedconTransport implements Transport {
     }
 
     /**
-     * Creates a link to a peer. Each peer has an ordinary link and a control link, and only one of them reports whether
-     * the peer is reachable.
+     * Creates a link to a peer. Each peer has an ordinary link, a control link and one for probes. Only one of them reports
+     * whether the peer is reachable.
      */
     private PeerLink link(String peer, boolean reportsReachability) {
         EventLoop loop = threads.group().next();
@@ -316,7 +326,7 @@ final class RedconTransport implements Transport {
     }
 
     private void onPeerHeard(String peer, InetAddress host) {
-        for (PeerLink link : new PeerLink[] {controlLinks.get(peer), links.get(peer)}) {
+        for (PeerLink link : new PeerLink[] {controlLinks.get(peer), links.get(peer), probeLinks.get(peer)}) {
             if (link != null) {
                 link.heardFrom(host);
             }
@@ -411,6 +421,7 @@ final class RedconTransport implements Transport {
         accepted.forEach(RedconTransport::end);
         controlLinks.values().forEach(PeerLink::close);
         links.values().forEach(PeerLink::close);
+        probeLinks.values().forEach(PeerLink::close);
         accepted.newCloseFuture().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
         shutDown();

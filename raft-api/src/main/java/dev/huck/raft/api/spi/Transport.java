@@ -85,6 +85,18 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Sends a frame of about 10 kB that tests whether large packets reach a peer; otherwise the same as
+     * {@link #send(String, Lane, byte[])}, which is called by default. A transport should use a connection that carries
+     * nothing else: a lost probe then holds up no other frame, and other frames delay no probe.
+     *
+     * @param address host:port of the peer
+     * @param frame the frame; must not be changed afterwards
+     */
+    default void sendProbe(String address, byte[] frame) {
+        send(address, Lane.APPEND, frame);
+    }
+
+    /**
      * Resolves a host name to all its addresses. A host name may have several addresses with a different node at each,
      * while {@link #send} reaches only one of them.
      *

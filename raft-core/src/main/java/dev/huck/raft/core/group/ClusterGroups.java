@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.GroupRestore;
@@ -9,7 +10,9 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.core.group.routing.ChannelSubscription;
+import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientKind;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -51,7 +54,23 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public CompletionStage<Void> rebalance() {
-        return change(GroupAdmin::rebalance);
+        return change(admin ->
+                admin.rebalance().thenCompose(done -> host.health().poll()).thenAccept(this::requireAvailable));
+    }
+
+    /** Replicas may be evenly placed on nodes that are down. A group that is being created or restored needs no operator. */
+    private void requireAvailable(ClusterHealth health) {
+        List<String> unavailable = health.groupsWith(ClusterHealth.Problem.UNAVAILABLE).stream()
+                .filter(name -> {
+                    GroupRecord group = host.directory().group(name);
+                    return group != null && group.isReady() && !group.isRestoring();
+                })
+                .toList();
+        if (!unavailable.isEmpty()) {
+            throw new HuckException.Rejected(
+                    "ERR rebalancing has ended, but these groups are unavailable and can't move: "
+                            + GroupNames.abbreviate(unavailable) + ". Start their nodes, or use RAFT GROUP RESTORE");
+        }
     }
 
     @Override

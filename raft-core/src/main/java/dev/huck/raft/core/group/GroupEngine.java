@@ -40,4 +40,9 @@ public interface GroupEngine {
 
     /** Sends a frame to {@link GroupHost#received} of another node. The frame may be lost, repeated or reordered. */
     void send(String address, Lane lane, byte[] frame);
+
+    /** Like {@link #send}; see {@link dev.huck.raft.api.spi.Transport#sendProbe}. */
+    default void sendProbe(String address, byte[] frame) {
+        send(address, Lane.APPEND, frame);
+    }
 }

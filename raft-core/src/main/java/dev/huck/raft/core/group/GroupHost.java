@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a node to its groups: to their frames, their clients and their end. A node that has only the default group starts
- * no thread and no timer here, until the cluster's health is asked for. Thread-safe.
+ * only the poller of the cluster's health here. Thread-safe.
  */
 public final class GroupHost implements GroupContext, RouterFactory, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
@@ -78,6 +78,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     /** Starts the node's replicas, once the default group runs. */
     public void start() {
         RunningReplica home = node().home();
+        HealthPoller polling = startPoller();
+        if (polling != null) {
+            polling.start();
+        }
         if (runtime == null && home.context().machine().sharding() instanceof MemorySharing) {
             // The backup of one of several groups has grants, which the runtime revokes. The runtime replaces this
             // listener.
@@ -145,10 +149,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         return running == null ? ClusterHealthSource.NONE : running;
     }
 
-    /** Like {@link ClusterHealthSource#latest}, but starts no thread. */
+    /** See {@link HealthPoller#last}. */
     public @Nullable ClusterHealth latestHealth() {
         HealthPoller running = poller;
-        return running == null ? null : running.latest();
+        return running == null ? null : running.last();
     }
 
     /** See {@link dev.huck.raft.api.Node#pastGroupEvents}. */
@@ -219,9 +223,9 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     }
 
     @Override
-    public List<Health.Check> checks() {
+    public Health complete(List<Health.Check> own) {
         GroupMonitor attached = monitor;
-        return attached == null ? List.of() : attached.checks();
+        return attached == null ? new Health(own) : attached.complete(own);
     }
 
     @Override

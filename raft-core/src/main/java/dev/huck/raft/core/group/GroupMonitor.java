@@ -7,6 +7,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ReplicaRecord;
+import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.command.ReadinessCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a node's replicas for health checks, metrics, INFO and the status page. Works only when asked. Thread-safe. */
@@ -82,8 +84,62 @@ public final class GroupMonitor {
         return isMovedAway ? null : replica;
     }
 
+    /** See {@link dev.huck.raft.core.server.connection.GroupContext#complete}. */
+    Health complete(List<Health.Check> own) {
+        ClusterHealth cluster = host.latestHealth();
+        List<Health.Check> checks = new ArrayList<>();
+        for (Health.Check check : own) {
+            boolean isSpared = check.name().equals(Health.LEADER)
+                    && !check.passed()
+                    && cluster != null
+                    && servesAllShards(cluster);
+            checks.add(
+                    isSpared
+                            ? new Health.Check(Health.LEADER, true, "is not reached, but all shards serve this node")
+                            : check);
+        }
+        checks.addAll(checks());
+        if (cluster != null) {
+            checkProblems(cluster).ifPresent(checks::add);
+        }
+        return new Health(checks);
+    }
+
+    /** Whether this node is merely cut off from the default group's leader, which the shards' clients rarely need. */
+    private boolean servesAllShards(ClusterHealth cluster) {
+        ShardTable shards = host.directory().shards();
+        List<String> unreached = unreached(cluster);
+        return shards.count() > 0
+                && cluster.groups().get(0).leader().filter(unreached::contains).isPresent()
+                && cluster.groupsWith(ClusterHealth.Problem.UNAVAILABLE).stream()
+                        .allMatch(group -> shards.shardOf(group) < 0);
+    }
+
+    private List<String> unreached(ClusterHealth cluster) {
+        String self = node.home().node().status().id();
+        return cluster.nodes().stream()
+                .filter(member -> member.id().equals(self))
+                .flatMap(member -> member.unreached().stream())
+                .toList();
+    }
+
+    /** A link's problem names one of its ends, and concerns both. Backups and snapshots have checks of their own. */
+    private Optional<Health.Check> checkProblems(ClusterHealth cluster) {
+        String self = node.home().node().status().id();
+        List<String> unreached = unreached(cluster);
+        String detail = cluster.problems().stream()
+                .filter(problem -> switch (problem.kind()) {
+                    case BACKUPS, SNAPSHOTS, DOWN -> false;
+                    case LINK, LARGE_PACKETS -> problem.node().equals(self) || unreached.contains(problem.node());
+                    default -> problem.node().equals(self);
+                })
+                .map(problem -> problem.description().replaceAll("\\s+", " "))
+                .collect(Collectors.joining(" "));
+        return detail.isEmpty() ? Optional.empty() : Optional.of(new Health.Check(Health.PROBLEMS, false, detail));
+    }
+
     /** Returns the checks {@link Health#REPLICAS}, {@link Health#GROUPS} and {@link Health#DATA}; none in a cluster with one group. */
-    List<Health.Check> checks() {
+    private List<Health.Check> checks() {
         // Read first, so that the reports are at least as new.
         boolean isComplete = host.isDirectoryCurrent();
         boolean hasGroups = groupCount() > 0;

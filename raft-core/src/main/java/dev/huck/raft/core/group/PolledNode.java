@@ -128,6 +128,11 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long sta
     }
 
     @Override
+    public void sendProbe(String address, byte[] frame) {
+        node.engine().sendProbe(address, frame);
+    }
+
+    @Override
     public void polled(ClusterHealth health, GroupDirectory directory) {
         if (host.isStopping()) {
             return;

@@ -271,7 +271,7 @@ public abstract class AbstractNode implements Node, Gateway {
             metrics.addAll(GroupMetricsCatalog.read(monitor));
         }
         if (monitor != null || health != null) {
-            metrics.addAll(GroupMetricsCatalog.read(health));
+            metrics.addAll(GroupMetricsCatalog.read(health, status().id()));
         }
         return List.copyOf(metrics);
     }
@@ -289,8 +289,7 @@ public abstract class AbstractNode implements Node, Gateway {
                 ReadinessCheck.of(currentCluster(), clients().runner()).checks());
         ReadinessCheck.checkData(clients().context().machine()).ifPresent(checks::add);
         clients().checkBackups().ifPresent(checks::add);
-        checks.addAll(groupHost.checks());
-        return new Health(checks);
+        return groupHost.complete(checks);
     }
 
     @Override

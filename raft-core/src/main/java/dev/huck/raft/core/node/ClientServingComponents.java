@@ -8,7 +8,6 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
-import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
@@ -163,14 +162,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return backups == null ? Optional.empty() : Optional.of(backups.check());
     }
 
-    private @Nullable String describeFailingBackups(String self) {
-        return checkBackups()
-                .filter(check -> !check.passed())
-                .map(check -> "The backups of node " + self + " fail (" + check.detail()
-                        + "), so recent writes may not be restorable: check the folder that --backup-dir names.")
-                .orElse(null);
-    }
-
     /** Scripts can ask which commands exist, so a replay needs the node's command table. It runs none of them. */
     static Function<Command, @Nullable CommandSpec> describeNodeCommands(
             NodeEnvironment environment, Options options, Transport transport, Machine machine) {
@@ -249,9 +240,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
             opened.runner().onCommitted(backups::onCommitted);
             opened.runner().persistence().onOutcomes(backups::onOutcomes);
         }
-        if (environment.replica() == null) {
-            host.problems().add(NodeProblem.Kind.BACKUPS, this::describeFailingBackups);
-        }
+        StorageProblems.register(host, cluster, opened.runner(), this::checkBackups);
         boot.accept(opened.runner());
         return opened.runner();
     }

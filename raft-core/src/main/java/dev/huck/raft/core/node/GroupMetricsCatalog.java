@@ -122,8 +122,9 @@ final class GroupMetricsCatalog {
      * Returns the metrics of all the cluster's groups, whether or not this node has replicas of them.
      *
      * @param health null if it is unknown
+     * @param self the id of this node
      */
-    static List<Metric> read(@Nullable ClusterHealth health) {
+    static List<Metric> read(@Nullable ClusterHealth health, String self) {
         List<GroupHealth> groups = health == null ? List.of() : health.groups();
         return List.of(
                 problem(groups, Problem.UNAVAILABLE, "Whether the group has no leader with a quorum."),
@@ -133,7 +134,17 @@ final class GroupMetricsCatalog {
                         "huck_problems",
                         Metric.Type.GAUGE,
                         "The problems of the cluster's nodes and links that RAFT HEALTH lists, by kind.",
-                        health == null ? List.of() : countByKind(health.problems())));
+                        health == null ? List.of() : countByKind(health.problems())),
+                new Metric(
+                        "huck_can_stop",
+                        Metric.Type.GAUGE,
+                        "Whether RAFT CANSTOP would allow this node to stop.",
+                        health == null
+                                ? List.of()
+                                : List.of(new Sample(
+                                        Map.of(),
+                                        health.groupsThatNeed(List.of(self)).isEmpty() ? 1 : 0,
+                                        List.of()))));
     }
 
     private static List<Sample> countByKind(List<NodeProblem> problems) {

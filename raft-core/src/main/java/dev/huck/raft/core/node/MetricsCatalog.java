@@ -60,12 +60,12 @@ final class MetricsCatalog {
             // latencies
             histogram(
                     "log_sync_duration_seconds",
-                    "How long the disk takes to sync the log.",
-                    now -> List.of(now.host.metrics().syncs().sample(Map.of()))),
+                    "How long the disk takes to sync a log.",
+                    now -> List.of(now.host.metrics().syncsOfAllGroups().sample(Map.of()))),
             histogram(
                     "commit_duration_seconds",
                     "On the leader, the time from appending an entry until a majority has stored it.",
-                    now -> List.of(now.host.metrics().commits().sample(Map.of()))),
+                    now -> List.of(now.host.metrics().commitsOfAllGroups().sample(Map.of()))),
             histogram(
                     "command_duration_seconds",
                     "The time from the arrival of a client's command at this node until its reply is sent.",

@@ -411,5 +411,10 @@ public final class RaftNode extends AbstractNode {
         public void send(String address, Lane lane, byte[] frame) {
             host.transport().send(address, lane, frame);
         }
+
+        @Override
+        public void sendProbe(String address, byte[] frame) {
+            host.transport().sendProbe(address, frame);
+        }
     }
 }

@@ -19,7 +19,7 @@ public final class ClientRegistry {
      * The number of slots reserved for peers, in addition to the client slots. More than a cluster has members, so that
      * too many clients don't lock out peers.
      */
-    public static final int RESERVED_SLOTS = 64;
+    public static final int RESERVED_SLOTS = 96;
 
     /**
      * The number of overflow slots, which admit administrators and health checks when all client slots are taken. A

@@ -3,6 +3,7 @@ package dev.huck.service.http.operations;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
@@ -42,6 +43,9 @@ final class ClusterCheckResource implements Resource {
                             .filter(node -> !node.isUp())
                             .map(NodeHealth::id)
                             .toList());
+            health.problems().stream()
+                    .filter(problem -> problem.kind() != NodeProblem.Kind.DOWN)
+                    .forEach(problem -> details.add(problem.description()));
             boolean isAvailable = health.groupsWith(Problem.UNAVAILABLE).isEmpty();
             return new Verdict(isAvailable, isAvailable ? "available" : "unavailable", details);
         });
@@ -53,11 +57,14 @@ final class ClusterCheckResource implements Resource {
         }
     }
 
-    /** Returns the check that this node may stop, or the nodes that the parameter {@code nodes} lists. */
+    /** Returns the check that this node may stop, or the nodes that the parameter {@code nodes} or {@code zone} names. */
     static ClusterCheckResource canStop() {
         return new ClusterCheckResource((request, health) -> {
-            if (!Set.of("nodes").containsAll(request.query().keySet())) {
-                return new Verdict(false, "unknown", List.of("the only parameter is 'nodes'"));
+            List<String> zones = request.query().getOrDefault("zone", List.of());
+            if (zones.size() > 1
+                    || !Set.of(zones.isEmpty() ? "nodes" : "zone")
+                            .containsAll(request.query().keySet())) {
+                return new Verdict(false, "unknown", List.of("the only parameter is 'nodes', or one 'zone'"));
             }
             String self = request.node().status().id();
             // A node that has been removed is no member, and may stop.
@@ -67,7 +74,8 @@ final class ClusterCheckResource implements Resource {
                             .map(NodeHealth::id)
                             .filter(self::equals)
                             .toList());
-            Optional<String> objection = health.objectionToStopping(nodes);
+            Optional<String> objection =
+                    zones.isEmpty() ? health.objectionToStopping(nodes) : health.objectionToStoppingZone(zones.get(0));
             return new Verdict(
                     objection.isEmpty(),
                     objection.isEmpty() ? "safe" : "unsafe",

@@ -22,19 +22,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the cluster's health from the replies to one poll. A pure function of its components.
- *
- * @param members of the default group
- * @param replies by the id of their node
- * @param olderNodes the ids of the nodes that respond, but can't describe their replicas; these count as healthy
- * @param overdue the names of the groups that have had no leader for longer than an election takes
+ * Derives the cluster's health from the replies to one poll.
  */
-record HealthEvaluator(
-        GroupDirectory directory,
-        List<MemberInfo> members,
-        Map<String, NodeReport> replies,
-        Set<String> olderNodes,
-        Set<String> overdue) {
+final class HealthEvaluator {
+    private final GroupDirectory directory;
+    private final Poll poll;
+    private final List<MemberInfo> members;
+    private final Map<String, NodeReport> replies;
+    private final Set<String> overdue;
+
+    /** The nodes that respond, but can't describe their replicas, count as healthy. */
+    private final Set<String> olderNodes;
+
+    /** @param overdue the names of the groups that have had no leader for longer than an election takes */
+    HealthEvaluator(GroupDirectory directory, Poll poll, Set<String> overdue) {
+        this.directory = directory;
+        this.poll = poll;
+        this.members = poll.status.members();
+        this.replies = poll.replies;
+        this.olderNodes = poll.olderNodes;
+        this.overdue = overdue;
+    }
 
     ClusterHealth evaluate() {
         Map<Long, Map<String, ReplicaState>> byGroup = new TreeMap<>();
@@ -83,7 +91,10 @@ record HealthEvaluator(
                 found.put(down, down);
             }
         }
-        return List.copyOf(found.values());
+        List<NodeProblem> problems = new ArrayList<>(found.values());
+        problems.addAll(poll.links().problems());
+        problems.sort(Comparator.comparing(NodeProblem::kind));
+        return problems;
     }
 
     private List<NodeHealth> nodes() {
@@ -98,7 +109,7 @@ record HealthEvaluator(
                     attributes.leaderPriority(),
                     isUp(member.id()),
                     Optional.ofNullable(replies.get(member.id())).map(NodeReport::details),
-                    List.of()));
+                    poll.links().unreachedBy(member.id())));
         }
         nodes.sort(Comparator.comparing((NodeHealth node) -> node.zone().orElse(""))
                 .thenComparing(NodeHealth::id));
@@ -130,6 +141,7 @@ record HealthEvaluator(
         boolean isCreated = record == null || (record.isReady() && !record.isRestoring());
         Optional<ReplicaState> led = replicas.values().stream()
                 .filter(replica -> isCreated && hasWorkingLeader(replica, replicas))
+                .filter(replica -> servesThisNode(name, replica, replicas))
                 .findFirst();
         Optional<String> leader = led.map(ReplicaState::leader);
         // Older nodes that form a majority may have a leader that no replying replica knows.
@@ -145,7 +157,9 @@ record HealthEvaluator(
         // Replicas that join or leave may form a quorum, but serve no clients.
         boolean isUnreachable = leader.isPresent()
                 && record != null
-                && record.voters().stream().noneMatch(node -> replicas.containsKey(node) || olderNodes.contains(node));
+                && record.voters().stream()
+                        .noneMatch(node -> (replicas.containsKey(node) && !poll.indirect.contains(node))
+                                || olderNodes.contains(node));
         if (isUnreachable
                 || (leader.isEmpty()
                         && !mayBeLedByOlderNode
@@ -175,6 +189,22 @@ record HealthEvaluator(
                             && !(node.equals(named.leader()) && replica.condition() == Condition.FAILING);
         };
         return follows.test(named.leader()) && isMajority(named.voters(), follows);
+    }
+
+    /**
+     * Whether the leader that a replica names serves this node's clients. A local replica must reach its leader, whereas a node
+     * without one relays commands to any voter. With shards, the default group has no keys, and clients rarely need it.
+     */
+    private boolean servesThisNode(String group, ReplicaState named, Map<String, ReplicaState> replicas) {
+        if (!poll.indirect.contains(named.leader())
+                || (group.equals(Groups.DEFAULT) && directory.shards().count() > 0)) {
+            return true;
+        }
+        return !replicas.containsKey(poll.status.id())
+                && replicas.entrySet().stream()
+                        .filter(replica ->
+                                named.voters().contains(replica.getKey()) && !poll.indirect.contains(replica.getKey()))
+                        .allMatch(replica -> hasSameLeader(replica.getValue(), named));
     }
 
     /** During an election, a replica is healthy without knowing a leader. */

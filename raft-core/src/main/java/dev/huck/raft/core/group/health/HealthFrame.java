@@ -15,19 +15,36 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a node's report, or the reply. The components follow the header of {@link GroupFrames} in their
- * order, and a CRC32C ends the frame. A later version may append fields before the checksum. The frames of earlier releases end after the
+ * A request for a node's report, or the reply. The frame begins with the header of {@link GroupFrames}, and
+ * ends with a CRC32C. A later version may append fields before the checksum. The frames of earlier releases end after the
  * replicas.
  *
- * @param poll chosen by the requester, and repeated in the reply
+ * @param poll chosen by the requester, and repeated in the reply; negative for a probe, whose reply needs no report
  * @param storeId the sender's store id in the default group
  * @param address the sender's host:port
+ * @param detour null for a frame that is sent directly
  * @param report empty in a request
  */
-record HealthFrame(long clusterId, Type type, long poll, long storeId, String address, NodeReport report) {
+record HealthFrame(
+        long clusterId,
+        Type type,
+        long poll,
+        long storeId,
+        String address,
+        @Nullable Detour detour,
+        NodeReport report) {
+    static final long SMALL_PROBE = -1;
+
+    /** A request with this number is padded beyond the size of a jumbo frame. */
+    static final long LARGE_PROBE = -2;
+
+    private static final int PADDING_BYTES = 9_216;
+    private static final List<LinkState> LINK_STATES = List.of(LinkState.values());
     private static final int MAX_TEXT_LENGTH = 1_000;
     private static final List<Type> TYPES = List.of(Type.values());
     private static final List<ReplicaState.Condition> CONDITIONS = List.of(ReplicaState.Condition.values());
@@ -40,6 +57,9 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
         REPLY
     }
 
+    /** The store ids of the member that passes a frame on, and of the member for which the frame is meant. */
+    record Detour(long via, long to) {}
+
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -50,7 +70,20 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
             out.writeLong(poll);
             out.writeLong(storeId);
             out.writeUTF(address);
-            write(out, report);
+            out.writeInt(report.replicas().size());
+            for (ReplicaState replica : report.replicas()) {
+                write(out, replica);
+            }
+            out.writeLong(detour == null ? 0 : detour.via());
+            out.writeLong(detour == null ? 0 : detour.to());
+            NodeDetails details = report.details();
+            out.writeBoolean(details != null);
+            if (details != null) {
+                write(out, details, report);
+            }
+            if (poll == LARGE_PROBE && type != Type.REPLY) {
+                out.write(new byte[PADDING_BYTES]);
+            }
             out.writeInt(0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -58,15 +91,7 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
         return Checksums.putTrailer(bytes.toByteArray());
     }
 
-    private static void write(DataOutputStream out, NodeReport report) throws IOException {
-        out.writeInt(report.replicas().size());
-        for (ReplicaState replica : report.replicas()) {
-            write(out, replica);
-        }
-        NodeDetails details = report.details();
-        if (details == null) {
-            return;
-        }
+    private static void write(DataOutputStream out, NodeDetails details, NodeReport report) throws IOException {
         out.writeUTF(abbreviate(details.version()));
         out.writeLong(details.uptime().toMillis());
         out.writeLong(details.heapUsedBytes());
@@ -79,6 +104,11 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
             out.writeUTF(problem.kind().label());
             out.writeUTF(problem.node());
             out.writeUTF(abbreviate(problem.description()));
+        }
+        out.writeInt(report.links().size());
+        for (Map.Entry<String, LinkState> link : report.links().entrySet()) {
+            out.writeUTF(link.getKey());
+            out.writeByte(LINK_STATES.indexOf(link.getValue()));
         }
     }
 
@@ -113,20 +143,22 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
             long poll = in.readLong();
             long storeId = in.readLong();
             String address = in.readUTF();
-            return new HealthFrame(clusterId, type, poll, storeId, address, readReport(in));
+            List<ReplicaState> replicas = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                replicas.add(readReplica(in));
+            }
+            if (in.available() == 0) {
+                return new HealthFrame(clusterId, type, poll, storeId, address, null, NodeReport.of(replicas));
+            }
+            Detour detour = new Detour(in.readLong(), in.readLong());
+            NodeReport report = in.readBoolean() ? readReport(in, replicas) : NodeReport.of(replicas);
+            return new HealthFrame(clusterId, type, poll, storeId, address, detour.via() == 0 ? null : detour, report);
         } catch (IOException malformed) {
             return null;
         }
     }
 
-    private static NodeReport readReport(DataInputStream in) throws IOException {
-        List<ReplicaState> replicas = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            replicas.add(readReplica(in));
-        }
-        if (in.available() == 0) {
-            return NodeReport.of(replicas);
-        }
+    private static NodeReport readReport(DataInputStream in, List<ReplicaState> replicas) throws IOException {
         NodeDetails details = new NodeDetails(
                 in.readUTF(),
                 Duration.ofMillis(in.readLong()),
@@ -139,7 +171,11 @@ record HealthFrame(long clusterId, Type type, long poll, long storeId, String ad
         for (int left = in.readInt(); left > 0; left--) {
             problems.add(new NodeProblem(kindOf(in.readUTF()), in.readUTF(), in.readUTF()));
         }
-        return new NodeReport(replicas, details, problems);
+        Map<String, LinkState> links = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            links.put(in.readUTF(), readConstant(in, LINK_STATES));
+        }
+        return new NodeReport(replicas, details, problems, links);
     }
 
     private static NodeProblem.Kind kindOf(String label) {

@@ -23,11 +23,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all members for their reports, and answers their requests. Polls once a second in a cluster with groups,
- * and otherwise only when asked. Public methods are thread-safe; all others run on the poller's thread.
+ * Asks all members for their reports, through other members where a link is broken. Polls once a second in a cluster with groups or
+ * with a problem, otherwise every five seconds, and when asked. Public methods are thread-safe; all others run on the poller's thread.
  */
 public final class HealthPoller implements ClusterHealthSource {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_INTERVAL_NANOS = 5 * INTERVAL_NANOS;
     private static final long RECENT_NANOS = 5 * INTERVAL_NANOS;
 
     /** Requests are counted instead of timed, so that a pause of this node does not make the others appear down. */
@@ -62,49 +63,51 @@ public final class HealthPoller implements ClusterHealthSource {
 
         void send(String address, byte[] frame);
 
+        /** See {@link dev.huck.raft.api.spi.Transport#sendProbe}. */
+        void sendProbe(String address, byte[] frame);
+
         /** Receives the result of each poll. */
         void polled(ClusterHealth health, GroupDirectory directory);
     }
 
-    private record Timed<T>(T value, long at) {}
-
-    /** A poll in progress. */
-    private static final class Poll {
-        final long number;
-        final NodeStatus status;
-        final List<CompletableFuture<ClusterHealth>> callers;
-        final Map<String, NodeReport> replies = new HashMap<>();
-        final Set<String> olderNodes = new HashSet<>();
-        boolean awaitsOlderNodes;
-        int timeouts;
-
-        Poll(long number, NodeStatus status, List<CompletableFuture<ClusterHealth>> callers) {
-            this.number = number;
-            this.status = status;
-            this.callers = callers;
-        }
-    }
+    /** @param freshNanos for how long the result may stand in for a poll */
+    private record Result(ClusterHealth health, long at, long freshNanos) {}
 
     private final LocalNode node;
     private final EventThread thread;
+    private final LinkMonitor links;
+    private final HealthResponder responder;
     private final Set<CompletableFuture<ClusterHealth>> unanswered = ConcurrentHashMap.newKeySet();
     private final List<CompletableFuture<ClusterHealth>> nextCallers = new ArrayList<>();
     /** The store ids of the members that missed the last poll, for which the next poll waits only briefly. */
     private final Set<Long> silent = new HashSet<>();
 
     private Map<String, Long> leaderlessSince = Map.of();
-    private @Nullable Timed<NodeReport> ownReport;
     private @Nullable Poll current;
     private EventThread.@Nullable Timer timer;
+    /** Whether the timer, if any, has the long interval. */
+    private boolean isIdle = true;
+
     private long lastNumber;
-    private volatile @Nullable Timed<ClusterHealth> result;
+    private volatile @Nullable Result result;
     private volatile boolean isClosed;
 
     /** @param firstNumber differs from the numbers of this node's earlier runs, whose replies may still be in flight */
     public HealthPoller(LocalNode node, EventThread thread, long firstNumber) {
         this.node = node;
         this.thread = thread;
-        this.lastNumber = firstNumber;
+        this.links = new LinkMonitor(node::nanoTime);
+        this.responder = new HealthResponder(node, thread, links, this::beginIfDue);
+        this.lastNumber = firstNumber & (Long.MAX_VALUE >> 1);
+    }
+
+    /** Starts the periodic polls. */
+    public void start() {
+        thread.execute(() -> {
+            if (current == null && timer == null) {
+                schedule(IDLE_INTERVAL_NANOS, this::begin);
+            }
+        });
     }
 
     @Override
@@ -134,21 +137,27 @@ public final class HealthPoller implements ClusterHealthSource {
 
     @Override
     public @Nullable ClusterHealth latest() {
-        Timed<ClusterHealth> last = result;
-        return last != null && (hasGroups() || isYounger(last, RECENT_NANOS)) ? last.value() : null;
+        Result last = result;
+        return last != null && (hasGroups() || node.nanoTime() - last.at() < last.freshNanos()) ? last.health() : null;
     }
 
-    /** Starts a poll, unless one is in progress or scheduled, or has just ended. */
+    /** Returns the result of the last poll, which may be several seconds old; null before the first. */
+    public @Nullable ClusterHealth last() {
+        Result last = result;
+        return last == null ? null : last.health();
+    }
+
+    /** Starts a poll, unless one is in progress or about to begin, or has just ended. */
     public void pollIfDue() {
         if (!isClosed) {
-            thread.execute(() -> {
-                if (current == null && timer == null) {
-                    Timed<ClusterHealth> last = result;
-                    if (last == null || !isYounger(last, INTERVAL_NANOS) || hasGroups()) {
-                        begin();
-                    }
-                }
-            });
+            thread.execute(this::beginIfDue);
+        }
+    }
+
+    private void beginIfDue() {
+        Result last = result;
+        if (isIdle && (last == null || node.nanoTime() - last.at() >= INTERVAL_NANOS || hasGroups())) {
+            begin();
         }
     }
 
@@ -156,13 +165,22 @@ public final class HealthPoller implements ClusterHealthSource {
     public void received(byte[] bytes) {
         HealthFrame frame = HealthFrame.decode(bytes);
         if (frame != null && !isClosed) {
-            thread.execute(() -> {
-                if (frame.type() == HealthFrame.Type.REPLY) {
-                    onReply(frame);
-                } else {
-                    onRequest(frame);
-                }
-            });
+            thread.execute(() -> handle(frame, bytes));
+        }
+    }
+
+    private void handle(HealthFrame frame, byte[] bytes) {
+        NodeStatus status = node.status();
+        HealthFrame.Detour detour = frame.detour();
+        if (frame.clusterId() != status.clusterId()) {
+            return;
+        }
+        if (detour != null && detour.via() == status.storeId()) {
+            responder.sendToMember(detour.to(), bytes);
+        } else if (frame.type() == HealthFrame.Type.REPLY) {
+            onReply(frame);
+        } else {
+            responder.onRequest(frame);
         }
     }
 
@@ -178,37 +196,16 @@ public final class HealthPoller implements ClusterHealthSource {
         }
     }
 
-    private void onRequest(HealthFrame request) {
-        NodeStatus status = node.status();
-        if (request.clusterId() == status.clusterId()) {
-            NodeReport report = ownReport(request.type() == HealthFrame.Type.FRESH_REQUEST);
-            node.send(request.address(), frame(status, HealthFrame.Type.REPLY, request.poll(), report));
-        }
-    }
-
-    private byte[] frame(NodeStatus status, HealthFrame.Type type, long poll, NodeReport report) {
-        return new HealthFrame(status.clusterId(), type, poll, status.storeId(), node.address(), report).encode();
-    }
-
-    /** The periodic requests of all members share one collection, whose cost grows with the number of replicas. */
-    private NodeReport ownReport(boolean isFresh) {
-        Timed<NodeReport> known = ownReport;
-        if (isFresh || known == null || !isYounger(known, INTERVAL_NANOS / 2)) {
-            known = new Timed<>(node.report(), node.nanoTime());
-            ownReport = known;
-        }
-        return known.value();
-    }
-
     private void begin() {
         if (current != null || isClosed) {
             return;
         }
-        Poll poll = new Poll(++lastNumber, node.status(), List.copyOf(nextCallers));
+        Poll poll = new Poll(++lastNumber, node.nanoTime(), node.status(), List.copyOf(nextCallers));
         nextCallers.clear();
         current = poll;
-        poll.replies.put(poll.status.id(), ownReport(!poll.callers.isEmpty()));
-        if (missing(poll).stream().anyMatch(HealthPoller::mayBeOlder)) {
+        Map<String, LinkState> known = links.states(HealthResponder.peers(poll.status), poll.beganAt);
+        poll.replies.put(poll.status.id(), responder.report(poll.isFresh()).withLinks(known));
+        if (poll.missing().stream().anyMatch(HealthPoller::mayBeOlder)) {
             poll.awaitsOlderNodes = true;
             node.peers()
                     .whenComplete((states, failure) ->
@@ -222,19 +219,18 @@ public final class HealthPoller implements ClusterHealthSource {
         return member.protocol().newest() < GroupDirectory.EXTENDED_PROTOCOL;
     }
 
-    private static List<MemberInfo> missing(Poll poll) {
-        return poll.status.members().stream()
-                .filter(member -> !poll.replies.containsKey(member.id()) && !poll.olderNodes.contains(member.id()))
-                .toList();
-    }
-
     private void request(Poll poll) {
-        HealthFrame.Type type =
-                poll.callers.isEmpty() ? HealthFrame.Type.PERIODIC_REQUEST : HealthFrame.Type.FRESH_REQUEST;
-        for (MemberInfo member : missing(poll)) {
-            // Versions without groups would log the frame as invalid.
-            if (member.protocol().newest() >= GroupDirectory.MIN_PROTOCOL) {
-                node.send(member.address(), frame(poll.status, type, poll.number, NodeReport.EMPTY));
+        HealthFrame.Type type = poll.isFresh() ? HealthFrame.Type.FRESH_REQUEST : HealthFrame.Type.PERIODIC_REQUEST;
+        List<MemberInfo> asked = new ArrayList<>(poll.missing());
+        asked.addAll(poll.inDoubt());
+        asked.retainAll(HealthResponder.peers(poll.status));
+        for (MemberInfo member : asked) {
+            node.send(member.address(), responder.request(poll.status, type, poll.number, null));
+            if (!links.hasAnsweredSince(member, poll.beganAt)) {
+                for (MemberInfo via : poll.intermediariesTo(member)) {
+                    HealthFrame.Detour detour = new HealthFrame.Detour(via.storeId(), member.storeId());
+                    node.send(via.address(), responder.request(poll.status, type, poll.number, detour));
+                }
             }
         }
         schedule(timeoutNanos() / REQUESTS_PER_POLL, () -> {
@@ -251,14 +247,13 @@ public final class HealthPoller implements ClusterHealthSource {
 
     private void onReply(HealthFrame reply) {
         silent.remove(reply.storeId());
+        if (reply.detour() == null) {
+            links.onReply(reply);
+            responder.onAnswer();
+        }
         Poll poll = current;
         if (poll != null && poll.number == reply.poll()) {
-            for (MemberInfo member : poll.status.members()) {
-                if (member.storeId() == reply.storeId()) {
-                    poll.replies.put(member.id(), reply.report());
-                    poll.olderNodes.remove(member.id());
-                }
-            }
+            poll.onReply(reply);
             finishIfComplete(poll);
         }
     }
@@ -268,7 +263,7 @@ public final class HealthPoller implements ClusterHealthSource {
             return;
         }
         poll.awaitsOlderNodes = false;
-        for (MemberInfo member : missing(poll)) {
+        for (MemberInfo member : poll.missing()) {
             if (mayBeOlder(member)
                     && states.stream()
                             .anyMatch(state ->
@@ -280,13 +275,17 @@ public final class HealthPoller implements ClusterHealthSource {
     }
 
     private boolean finishIfComplete(Poll poll) {
-        List<MemberInfo> missing = missing(poll);
+        List<MemberInfo> missing = poll.missing();
         poll.awaitsOlderNodes &= poll.timeouts < MAX_TIMEOUTS_FOR_OLDER_NODES;
         for (MemberInfo member : missing) {
-            if (poll.timeouts < (silent.contains(member.storeId()) ? 1 : REQUESTS_PER_POLL)
-                    || (poll.awaitsOlderNodes && mayBeOlder(member))) {
+            boolean isGone = silent.contains(member.storeId())
+                    && poll.intermediariesTo(member).isEmpty();
+            if (poll.timeouts < (isGone ? 1 : REQUESTS_PER_POLL) || (poll.awaitsOlderNodes && mayBeOlder(member))) {
                 return false;
             }
+        }
+        if (poll.timeouts < REQUESTS_PER_POLL && !poll.inDoubt().isEmpty()) {
+            return false;
         }
         silent.clear();
         missing.forEach(member -> silent.add(member.storeId()));
@@ -301,9 +300,8 @@ public final class HealthPoller implements ClusterHealthSource {
                 .filter(since -> now - since.getValue() >= TIMEOUTS_PER_ELECTION * timeoutNanos())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        ClusterHealth health = new HealthEvaluator(
-                        directory, poll.status.members(), poll.replies, poll.olderNodes, overdue)
-                .evaluate();
+        boolean areLinksSettled = addOwnLinks(poll);
+        ClusterHealth health = new HealthEvaluator(directory, poll, overdue).evaluate();
         Map<String, Long> leaderless = new HashMap<>();
         boolean isElecting = false;
         for (GroupHealth group : health.groups()) {
@@ -313,17 +311,34 @@ public final class HealthPoller implements ClusterHealthSource {
             }
         }
         leaderlessSince = leaderless;
-        result = new Timed<>(health, now);
+        isIdle = nextCallers.isEmpty()
+                && !isElecting
+                && !hasGroups()
+                && areLinksSettled
+                && health.problems().isEmpty();
+        // A client that looks for a new leader must not be answered from a routine poll of some seconds ago.
+        result = new Result(health, now, isIdle && !poll.isFresh() ? INTERVAL_NANOS : RECENT_NANOS);
         current = null;
-        cancelTimer();
-        if (!nextCallers.isEmpty()) {
-            schedule(0, this::begin);
-        } else if (isElecting || hasGroups()) {
-            schedule(INTERVAL_NANOS, this::begin);
-        }
+        long interval = isIdle ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS;
+        schedule(nextCallers.isEmpty() ? interval : 0, this::begin);
         node.polled(health, directory);
         poll.callers.forEach(caller -> caller.complete(health));
         unanswered.removeIf(CompletableFuture::isDone);
+    }
+
+    /** Returns whether this node's links need no closer look. */
+    private boolean addOwnLinks(Poll poll) {
+        List<MemberInfo> peers = HealthResponder.peers(poll.status);
+        links.onPollEnded(
+                peers,
+                poll.beganAt,
+                peer -> node.sendProbe(
+                        peer.address(),
+                        responder.request(
+                                poll.status, HealthFrame.Type.PERIODIC_REQUEST, HealthFrame.LARGE_PROBE, null)));
+        Map<String, LinkState> states = links.states(peers, poll.beganAt);
+        poll.replies.computeIfPresent(poll.status.id(), (self, report) -> report.withLinks(states));
+        return !poll.links().isInDoubt(poll.status.id());
     }
 
     private boolean hasGroups() {
@@ -331,23 +346,14 @@ public final class HealthPoller implements ClusterHealthSource {
     }
 
     private void schedule(long delayNanos, Runnable task) {
-        cancelTimer();
+        if (timer != null) {
+            timer.cancel();
+        }
         timer = thread.schedule(delayNanos, () -> {
             timer = null;
             if (!isClosed) {
                 task.run();
             }
         });
-    }
-
-    private void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
-    }
-
-    private boolean isYounger(Timed<?> timed, long nanos) {
-        return node.nanoTime() - timed.at() < nanos;
     }
 }

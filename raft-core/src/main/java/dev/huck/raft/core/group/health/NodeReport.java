@@ -3,14 +3,20 @@ package dev.huck.raft.core.group.health;
 import dev.huck.raft.api.ClusterHealth.NodeDetails;
 import dev.huck.raft.api.NodeProblem;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a node tells the members that poll it.
  *
  * @param details null from a node of an earlier release, which reports only its replicas
+ * @param links by the id of the other member
  */
-public record NodeReport(List<ReplicaState> replicas, @Nullable NodeDetails details, List<NodeProblem> problems) {
+public record NodeReport(
+        List<ReplicaState> replicas,
+        @Nullable NodeDetails details,
+        List<NodeProblem> problems,
+        Map<String, LinkState> links) {
     /** The report in a request. */
     static final NodeReport EMPTY = of(List.of());
 
@@ -19,8 +25,16 @@ public record NodeReport(List<ReplicaState> replicas, @Nullable NodeDetails deta
         problems = List.copyOf(problems);
     }
 
+    public NodeReport(List<ReplicaState> replicas, NodeDetails details, List<NodeProblem> problems) {
+        this(replicas, details, problems, Map.of());
+    }
+
+    NodeReport withLinks(Map<String, LinkState> states) {
+        return new NodeReport(replicas, details, problems, states);
+    }
+
     /** Returns the report of a node of an earlier release. */
     static NodeReport of(List<ReplicaState> replicas) {
-        return new NodeReport(replicas, null, List.of());
+        return new NodeReport(replicas, null, List.of(), Map.of());
     }
 }

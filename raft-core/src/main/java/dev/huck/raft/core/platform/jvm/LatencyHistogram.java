@@ -64,6 +64,15 @@ public final class LatencyHistogram {
         return count;
     }
 
+    /** Returns how many durations were longer than a bucket's limit. */
+    long countAbove(long limitNanos) {
+        long count = 0;
+        for (int i = cells.length() - 2; i > 0 && first << (i - 1) >= limitNanos; i--) {
+            count += cells.getAcquire(i);
+        }
+        return count;
+    }
+
     /** Returns the sum of all durations. */
     public long nanos() {
         return cells.getAcquire(cells.length() - 1);

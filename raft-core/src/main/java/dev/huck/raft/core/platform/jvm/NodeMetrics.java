@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,8 @@ public final class NodeMetrics {
 
     private final ConcurrentHashMap<String, LongAdder> counters = new ConcurrentHashMap<>();
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
-    private final LatencyHistogram syncs = new LatencyHistogram(MILLISECOND, 14);
-    private final LatencyHistogram commits = new LatencyHistogram(MILLISECOND, 14);
+    private final LatencyHistogram syncs = newCoarseHistogram();
+    private final LatencyHistogram commits = newCoarseHistogram();
     private final Map<Long, LatencyHistogram> roundTrips = new ConcurrentHashMap<>();
     private final Map<String, LatencyHistogram> commands = new ConcurrentHashMap<>();
 
@@ -31,6 +32,9 @@ public final class NodeMetrics {
 
     /** The commands of the replicas that have stopped, so that the node's totals never decrease. Guarded by this. */
     private final Map<String, LatencyHistogram> formerCommands = new TreeMap<>();
+
+    private final LatencyHistogram formerSyncs = newCoarseHistogram();
+    private final LatencyHistogram formerCommits = newCoarseHistogram();
 
     /** The metrics of the node, if these are a replica's. */
     private volatile @Nullable NodeMetrics node;
@@ -105,6 +109,29 @@ public final class NodeMetrics {
         return new LatencyHistogram(MILLISECOND / 16, 17);
     }
 
+    private static LatencyHistogram newCoarseHistogram() {
+        return new LatencyHistogram(MILLISECOND, 14);
+    }
+
+    /** Returns a copy of {@link #syncs}, added up over all groups of this node. */
+    public LatencyHistogram syncsOfAllGroups() {
+        return sum(NodeMetrics::syncs, formerSyncs);
+    }
+
+    /** Returns a copy of {@link #commits}, added up over all groups of this node. */
+    public LatencyHistogram commitsOfAllGroups() {
+        return sum(NodeMetrics::commits, formerCommits);
+    }
+
+    private synchronized LatencyHistogram sum(
+            Function<NodeMetrics, LatencyHistogram> histogram, LatencyHistogram former) {
+        LatencyHistogram all = newCoarseHistogram();
+        all.addAll(histogram.apply(this));
+        all.addAll(former);
+        replicas.forEach(replica -> all.addAll(histogram.apply(replica)));
+        return all;
+    }
+
     /** Returns a copy of {@link #commands}, added up over all groups of this node and sorted by name. */
     public synchronized Map<String, LatencyHistogram> commandsOfAllGroups() {
         Map<String, LatencyHistogram> all = new TreeMap<>();
@@ -122,7 +149,7 @@ public final class NodeMetrics {
         return replica;
     }
 
-    /** Lets the node forget a replica's metrics, except for the commands so far. */
+    /** Lets the node forget a replica's metrics, except for its durations so far. */
     void detach() {
         NodeMetrics parent = node;
         if (parent != null) {
@@ -133,6 +160,8 @@ public final class NodeMetrics {
     private synchronized void remove(NodeMetrics replica) {
         if (replicas.remove(replica)) {
             addAll(replica.commands, formerCommands);
+            formerSyncs.addAll(replica.syncs);
+            formerCommits.addAll(replica.commits);
         }
     }
 

@@ -152,8 +152,8 @@ public final class NodeStatusReports {
         for (String counter : List.of("elections", "snapshots_taken", "snapshots_installed", "machine_failures")) {
             figures.put(counter, metrics.get(counter));
         }
-        addDuration("syncs", "sync_nanos", List.of(metrics.syncs()), figures);
-        addDuration("commits", "commit_nanos", List.of(metrics.commits()), figures);
+        addDuration("syncs", "sync_nanos", List.of(metrics.syncsOfAllGroups()), figures);
+        addDuration("commits", "commit_nanos", List.of(metrics.commitsOfAllGroups()), figures);
         addDuration("commands", "command_nanos", metrics.commandsOfAllGroups().values(), figures);
         return figures;
     }

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ final class HealthCommands {
     static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
                 CommandSpec.of("raft|health", Arity.arity(1), "loading", "stale")
-                        .help("Returns which nodes are up, and which groups are unavailable or endangered."),
+                        .help(
+                                "Returns the problems of nodes and links, and which groups are unavailable or endangered."),
                 (client, command) -> {
                     AclUser user = client.caller().userWithGroupRules();
                     afterPoll(client, command, (health, reply) -> describe(visible(health, user), reply));
@@ -36,9 +38,9 @@ final class HealthCommands {
         table.add(
                 CommandSpec.of("raft|canstop", Arity.atLeast(1), "loading", "stale")
                         .help(
-                                "Returns OK if every group keeps its majority without these nodes, by default this"
-                                        + " node; else an error that names the groups.",
-                                "[node ...]"),
+                                "Returns OK if every group keeps a connected majority without these nodes or this zone, by"
+                                        + " default without this node; else an error that names the groups.",
+                                "[node ... | ZONE zone]"),
                 HealthCommands::canStop);
     }
 
@@ -59,7 +61,23 @@ final class HealthCommands {
                 health.groups().stream()
                         .filter(group -> user == null || user.mayUseGroup(group.name()))
                         .toList(),
-                health.problems());
+                user == null
+                        ? health.problems()
+                        : health.problems().stream()
+                                .map(HealthCommands::withoutGroups)
+                                .toList());
+    }
+
+    private static NodeProblem withoutGroups(NodeProblem problem) {
+        return switch (problem.kind()) {
+            case SLOW_DISK, SNAPSHOTS, BACKUPS, OTHER ->
+                new NodeProblem(
+                        problem.kind(),
+                        problem.node(),
+                        "Node " + problem.node() + " has a problem of the kind "
+                                + problem.kind().label() + ": ask a user who may see all groups.");
+            default -> problem;
+        };
     }
 
     private static void canStop(GroupChannel client, Command command) {
@@ -75,10 +93,13 @@ final class HealthCommands {
                             .filter(self::equals)
                             .toList()
                     : named;
-            Optional<String> objection = visible(health, user)
-                    .objectionToStopping(nodes)
-                    .or(() -> health.objectionToStopping(nodes)
-                            .map(hidden -> "groups that this user may not see would have no majority"));
+            boolean isZone = named.size() == 2
+                    && command.is(1, "zone")
+                    && health.nodes().stream().noneMatch(node -> node.id().equals(named.get(0)));
+            Function<ClusterHealth, Optional<String>> check =
+                    status -> isZone ? status.objectionToStoppingZone(named.get(1)) : status.objectionToStopping(nodes);
+            Optional<String> objection = check.apply(visible(health, user)).or(() -> check.apply(health)
+                    .map(hidden -> "groups that this user may not see would have no majority"));
             objection.ifPresentOrElse(reason -> reply.error("UNSAFE " + reason), reply::ok);
         });
     }

@@ -54,8 +54,7 @@ public final class ReadinessCheck {
                                 List<Check> checks = new ArrayList<>(
                                         of(cluster, client.runner()).checks());
                                 checkData(client.context().machine()).ifPresent(checks::add);
-                                checks.addAll(client.context().group().checks());
-                                answer(new Health(checks), options, reply);
+                                answer(client.context().group().complete(checks), options, reply);
                             },
                             command);
                 });

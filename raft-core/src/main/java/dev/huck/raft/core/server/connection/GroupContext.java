@@ -85,9 +85,9 @@ public interface GroupContext {
     /** Called on the state machine thread when the ACL users have changed. */
     default void onUsersChanged() {}
 
-    /** Returns the health checks of the node's replicas of other groups. */
-    default List<Health.Check> checks() {
-        return List.of();
+    /** Completes the checks of this group's replica with what the node knows about its other groups and the cluster. */
+    default Health complete(List<Health.Check> own) {
+        return new Health(own);
     }
 
     /** Returns the fields about the node's other groups for {@code INFO}. */

@@ -104,9 +104,20 @@ class HealthPollerTest {
             long poll = Objects.requireNonNull(HealthFrame.decode(frame)).poll();
             if (replicas != null) {
                 poller.received(new HealthFrame(
-                                7, HealthFrame.Type.REPLY, poll, address.charAt(0), address, NodeReport.of(replicas))
+                                7,
+                                HealthFrame.Type.REPLY,
+                                poll,
+                                address.charAt(0),
+                                address,
+                                null,
+                                NodeReport.of(replicas))
                         .encode());
             }
+        }
+
+        @Override
+        public void sendProbe(String address, byte[] frame) {
+            throw new AssertionError("a node of an earlier release has no connection to spare for probes");
         }
 
         @Override
@@ -166,12 +177,12 @@ class HealthPollerTest {
     }
 
     @Test
-    void clusterWithOneGroupPollsOnlyWhenAsked() {
+    void clusterWithOneGroupPollsRarely() {
         follow("b", "a", "b", "c");
         assertEquals(Optional.of("b"), poll().groups().get(0).leader());
         assertTrue(poller.recent().toCompletableFuture().isDone());
-        pass(60_000);
-        assertEquals(2, sent);
+        pass(62_000);
+        assertEquals(2 * 13, sent);
         assertNull(poller.latest());
     }
 
@@ -264,7 +275,13 @@ class HealthPollerTest {
     @Test
     void damagedFrameIsDropped() {
         byte[] frame = new HealthFrame(
-                        7, HealthFrame.Type.REPLY, 1, 2, "b", NodeReport.of(List.of(replica(Condition.FAILING, "b"))))
+                        7,
+                        HealthFrame.Type.REPLY,
+                        1,
+                        2,
+                        "b",
+                        null,
+                        NodeReport.of(List.of(replica(Condition.FAILING, "b"))))
                 .encode();
         frame[frame.length / 2] ^= 1;
         assertNull(HealthFrame.decode(frame));

@@ -1,0 +1,143 @@
+package dev.huck.raft.core.group.health;
+
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.core.group.health.HealthFrame.Detour;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests of other members' pollers, and sends this node's frames. Used on the poller's thread. */
+final class HealthResponder {
+    /** The periodic requests of all members share one report, whose cost grows with the number of replicas. */
+    private static final long REPORT_MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long the reply to a fresh request waits for this node's links to be confirmed. The requester asks again. */
+    private static final long CONFIRMATION_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final HealthPoller.LocalNode node;
+    private final EventThread thread;
+    private final LinkMonitor links;
+    private final Runnable onUnconfirmed;
+    private final List<HealthFrame> waiting = new ArrayList<>();
+    private List<MemberInfo> awaited = List.of();
+    private long probedAt;
+    private EventThread.@Nullable Timer timer;
+    private @Nullable NodeReport report;
+    private long collectedAt;
+
+    /** @param onUnconfirmed runs when a member that used to answer has not answered a probe in time */
+    HealthResponder(HealthPoller.LocalNode node, EventThread thread, LinkMonitor links, Runnable onUnconfirmed) {
+        this.node = node;
+        this.thread = thread;
+        this.links = links;
+        this.onUnconfirmed = onUnconfirmed;
+    }
+
+    /** Returns the other members that may get frames. Versions without groups would log them as invalid. */
+    static List<MemberInfo> peers(NodeStatus status) {
+        return status.members().stream()
+                .filter(member ->
+                        !member.id().equals(status.id()) && member.protocol().newest() >= GroupDirectory.MIN_PROTOCOL)
+                .toList();
+    }
+
+    /** Returns this node's report, without its links. */
+    NodeReport report(boolean isFresh) {
+        NodeReport known = report;
+        if (isFresh || known == null || node.nanoTime() - collectedAt >= REPORT_MAX_AGE_NANOS) {
+            known = node.report();
+            report = known;
+            collectedAt = node.nanoTime();
+        }
+        return known;
+    }
+
+    void onRequest(HealthFrame request) {
+        if (request.type() != HealthFrame.Type.FRESH_REQUEST) {
+            reply(request, false);
+            return;
+        }
+        waiting.add(request);
+        if (timer == null) {
+            probeLinks();
+            onAnswer();
+        }
+    }
+
+    /** Members that were silent get a probe too, because they may be back, but the reply does not wait for them. */
+    private void probeLinks() {
+        NodeStatus status = node.status();
+        probedAt = node.nanoTime();
+        List<MemberInfo> stale = peers(status).stream()
+                .filter(peer -> !links.hasAnsweredSince(peer, probedAt - LinkMonitor.CONFIRMED_NANOS / 2))
+                .toList();
+        awaited = stale.stream()
+                .filter(peer -> links.stateOf(peer, probedAt).carriesSmallFrames())
+                .toList();
+        for (MemberInfo peer : stale) {
+            node.send(
+                    peer.address(), request(status, HealthFrame.Type.PERIODIC_REQUEST, HealthFrame.SMALL_PROBE, null));
+        }
+        timer = thread.schedule(CONFIRMATION_TIMEOUT_NANOS, () -> {
+            replyToWaiting();
+            onUnconfirmed.run();
+        });
+    }
+
+    /** Sends the waiting replies once all probed members have answered. */
+    void onAnswer() {
+        if (timer != null && awaited.stream().allMatch(peer -> links.hasAnsweredSince(peer, probedAt))) {
+            timer.cancel();
+            replyToWaiting();
+        }
+    }
+
+    private void replyToWaiting() {
+        timer = null;
+        for (int i = 0; i < waiting.size(); i++) {
+            reply(waiting.get(i), i == 0);
+        }
+        waiting.clear();
+    }
+
+    private void reply(HealthFrame request, boolean isFresh) {
+        NodeStatus status = node.status();
+        NodeReport own = request.poll() < 0
+                ? NodeReport.EMPTY
+                : report(isFresh).withLinks(links.states(peers(status), node.nanoTime() - LinkMonitor.CONFIRMED_NANOS));
+        Detour came = request.detour();
+        Detour back = came == null ? null : new Detour(came.via(), request.storeId());
+        byte[] frame = new HealthFrame(
+                        status.clusterId(),
+                        HealthFrame.Type.REPLY,
+                        request.poll(),
+                        status.storeId(),
+                        node.address(),
+                        back,
+                        own)
+                .encode();
+        if (back == null) {
+            node.send(request.address(), frame);
+        } else {
+            sendToMember(back.via(), frame);
+        }
+    }
+
+    void sendToMember(long storeId, byte[] frame) {
+        for (MemberInfo peer : peers(node.status())) {
+            if (peer.storeId() == storeId) {
+                node.send(peer.address(), frame);
+            }
+        }
+    }
+
+    byte[] request(NodeStatus status, HealthFrame.Type type, long poll, @Nullable Detour detour) {
+        return new HealthFrame(
+                        status.clusterId(), type, poll, status.storeId(), node.address(), detour, NodeReport.EMPTY)
+                .encode();
+    }
+}

@@ -1,0 +1,76 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.NodeProblem.Kind;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.LatencyHistogram;
+import dev.huck.raft.core.platform.jvm.ProblemSources;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.SlowSyncDetector;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.StuckCommandDetector;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Describes the problems of a node's disks, snapshots and backups for its report to the other members. */
+final class StorageProblems {
+    private StorageProblems() {}
+
+    /** Adds the sources of one replica, and with those of the default group's replica the sources of the whole node. */
+    static void register(
+            ProcessResources host,
+            ClusterAdmin cluster,
+            StateMachineRunner runner,
+            Supplier<Optional<Health.Check>> backups) {
+        ReplicaIdentity replica = host.environment().replica();
+        String group = "the group " + (replica == null ? Groups.DEFAULT : replica.group());
+        ProblemSources problems = host.problems();
+        problems.add(
+                Kind.SLOW_DISK,
+                self -> !runner.startup().isStarting()
+                                && TimeUnit.NANOSECONDS.toSeconds(cluster.diskStalledNanos())
+                                        >= StuckCommandDetector.STUCK_AFTER_SECONDS
+                        ? "The disk of node " + self + " has finished no write of " + group + " for over "
+                                + StuckCommandDetector.STUCK_AFTER_SECONDS + " s: check the disk, or replace the node."
+                        : null);
+        if (replica == null) {
+            // Writes may be spread so thinly that no single group has enough syncs.
+            addSlowSyncs(host, host.metrics()::syncsOfAllGroups, "the log");
+            problems.add(
+                    Kind.DISK_FULL,
+                    self -> host.disk().budget().isDiskFull()
+                            ? "The disk of node " + self
+                                    + " is so full that the groups which it leads refuse writes that add data:"
+                                    + " delete data, free some space, or move to a larger disk."
+                            : null);
+            problems.add(Kind.BACKUPS, self -> backups.get()
+                    .filter(check -> !check.passed())
+                    .map(check -> "The backups of node " + self + " fail (" + check.detail()
+                            + "), so recent writes may not be restorable: check the folder that --backup-dir names.")
+                    .orElse(null));
+        }
+        // One group may be on a slow disk of its own, among many fast ones.
+        addSlowSyncs(host, host.metrics()::syncs, "the log of " + group);
+        problems.add(Kind.SNAPSHOTS, self -> {
+            String failure = runner.persistence().snapshots().lastFailure();
+            return failure == null
+                    ? null
+                    : "Node " + self + " can't take a snapshot of " + group + " (" + failure
+                            + "), so its log grows: remove the cause, and run RAFT SNAPSHOT NOW.";
+        });
+    }
+
+    private static void addSlowSyncs(ProcessResources host, Supplier<LatencyHistogram> syncs, String log) {
+        SlowSyncDetector detector = new SlowSyncDetector();
+        host.problems().add(Kind.SLOW_DISK, self -> {
+            long millis = detector.slowMillis(syncs.get(), host.environment().nanoTime());
+            return millis == 0
+                    ? null
+                    : "The disk of node " + self + " is slow: it takes " + millis + " ms to sync " + log
+                            + ". Give the node a faster or a dedicated disk.";
+        });
+    }
+}
