@@ -64,6 +64,7 @@ import dev.huck.example.clone.command.zset.SortedSetPopCommands;
 import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.KeyspaceSnapshotFormat;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
@@ -114,6 +115,10 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     private final ShardCheckCommands shardCheck;
     private final CloneSharding sharding;
     private final CommandTable commands;
+
+    /** The lead of replicated time at the last write, by which {@link #nextTick} converts deadlines. */
+    private long leadNanos;
+
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
 
@@ -309,7 +314,9 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
         }
         long expiry = imports.isActive()
                 ? Long.MAX_VALUE
-                : Math.min(database.nextTick(), Math.min(redelivery.nextTick(), streamTimers.nextTick()));
+                : Math.min(
+                        redelivery.nextTick(),
+                        ExpiryIndex.withLead(Math.min(database.nextTick(), streamTimers.nextTick()), leadNanos));
         return Math.min(expiry, stream.nextTick());
     }
 
@@ -343,6 +350,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */
     @Override
     public void tick(WriteContext context) throws IOException {
+        leadNanos = context.leadNanos();
         stream.tick(context, () -> {
             if (!imports.isActive()) {
                 database.tick(context);
@@ -416,6 +424,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
             WriteHandler restricted = copy.around(readOnly.around(admitted));
             // The usual write passes one check in place of two wrappers.
             return stream.around(database.crossSlotCheck().around((context, command, reply) -> {
+                leadNanos = context.leadNanos();
                 if (readOnly.isOn() || copy.state() != StandbyCopy.State.NONE) {
                     restricted.run(context, command, reply);
                 } else {

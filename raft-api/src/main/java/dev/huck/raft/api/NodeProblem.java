@@ -26,6 +26,10 @@ public record NodeProblem(Kind kind, String node, String description) {
         SNAPSHOTS,
         /** The node fails to write backups or to archive the log. */
         BACKUPS,
+        /** The node's clock differs from the majority of the cluster's clocks. */
+        CLOCK,
+        /** Replicated time is ahead of the cluster's clocks, because they were set back. */
+        TIME_AHEAD,
         /** A node of a later version reports a kind that this version does not know. */
         OTHER;
 

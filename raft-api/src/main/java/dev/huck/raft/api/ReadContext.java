@@ -16,8 +16,8 @@ public interface ReadContext {
 
     /**
      * The replicated time: the timestamp that the leader put into the entry, which is the same on every node.
-     * Replicated time follows the leader's wall clock but never goes backwards or stands still, even across leader
-     * changes, replays and restores: if a leader's clock is behind, time continues from the previous timestamp.
+     * Replicated time follows the majority of the nodes' clocks but never goes backwards or stands still, even across
+     * leader changes, replays and restores. If the clocks are set back, it keeps a {@linkplain #leadNanos lead}.
      *
      * <p>In a read, the time has a resolution of 100 ms. If the last entry is older than that, the leader's current
      * time is first written to the log, and then the read runs again. So no later leader can undo a time that a read
@@ -48,6 +48,26 @@ public interface ReadContext {
     default Instant now() {
         long nanos = nanos();
         return Instant.ofEpochSecond(Math.floorDiv(nanos, 1_000_000_000L), Math.floorMod(nanos, 1_000_000_000L));
+    }
+
+    /**
+     * How far replicated time is ahead of the time of day, because the clocks were set back. Add the lead to an absolute time
+     * from a client before comparing it with {@link #nanos}, and subtract the lead from a time that a client gets. Durations need
+     * neither. A lead of up to a day shrinks by a second in every ten seconds.
+     *
+     * @return nanoseconds, the same on every node; usually 0
+     */
+    default long leadNanos() {
+        return 0;
+    }
+
+    /**
+     * The time of day, which is {@link #now} without the {@linkplain #leadNanos lead}. It goes back when the clocks are set back.
+     *
+     * @return the time to compare with dates, and to show to people
+     */
+    default Instant wallTime() {
+        return now().minusNanos(leadNanos());
     }
 
     /**

@@ -451,7 +451,7 @@ public final class Database {
         }
         effects.onKeyChanged(key);
         recordChange(context, selected, key);
-        if (context.isPast(current.fieldDeadlines.next())) {
+        if (context.isPast(ExpiryIndex.withLead(current.fieldDeadlines.next(), context.leadNanos()))) {
             // A hash whose fields have all expired may be overwritten before a tick has removed it.
             removeIfAllFieldsExpired(context, key);
         }
@@ -483,7 +483,7 @@ public final class Database {
         long deadline = open(database).deadline(key);
         boolean isExpired = ExpiryIndex.isExpired(context, deadline);
         return watchVersions.isChangedAfter(nanos, database, key)
-                || (isExpired && ExpiryIndex.expiryNanos(deadline) > nanos)
+                || (isExpired && ExpiryIndex.expiryNanos(context, deadline) > nanos)
                 || hasFieldExpiredAfter(nanos, context, open(database), key);
     }
 
@@ -493,6 +493,7 @@ public final class Database {
         return value != null
                 && ExpiryIndex.isExpired(context, value.firstFieldDeadline())
                 && ExpiryIndex.expiryNanos(
+                                context,
                                 new HashValue(context, contents.elements, value.content()).lastPassedDeadline())
                         > nanos;
     }
@@ -590,7 +591,7 @@ public final class Database {
         contents.keys.visit(new byte[0], (key, marked, bytes, offset, length) -> {
             long deadline = marked ? StoredValue.deadline(bytes, offset) : ExpiryIndex.NONE;
             if (ExpiryIndex.isExpired(context, deadline)) {
-                watchVersions.recordExpiry(ExpiryIndex.expiryNanos(deadline), database, key);
+                watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, deadline), database, key);
             } else {
                 recordChange(context, database, key);
             }
@@ -617,7 +618,7 @@ public final class Database {
             if (expiredFields < limit && !expire(context, key) && !removeIfAllFieldsExpired(context, key)) {
                 StoredValue value = Objects.requireNonNull(current.get(key));
                 HashValue hash = hash(context, value);
-                recordFieldExpiry(key, hash);
+                recordFieldExpiry(context, key, hash);
                 hash.removeExpired(limit - expiredFields);
                 effects.onHashChanged(context, key, hash);
                 effects.endCommand();
@@ -636,7 +637,7 @@ public final class Database {
             return false;
         }
         HashValue hash = hash(context, value);
-        recordFieldExpiry(key, hash);
+        recordFieldExpiry(context, key, hash);
         reportExpiredFields(context, key, hash.countExpired());
         current.discard(key);
         effects.onKeyRemoved(key);
@@ -644,8 +645,8 @@ public final class Database {
         return true;
     }
 
-    private void recordFieldExpiry(byte[] key, HashValue hash) {
-        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(hash.lastPassedDeadline()), selected, key);
+    private void recordFieldExpiry(WriteContext context, byte[] key, HashValue hash) {
+        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, hash.lastPassedDeadline()), selected, key);
         keyReporter.expired(key);
     }
 
@@ -655,7 +656,7 @@ public final class Database {
         if (!ExpiryIndex.isExpired(context, deadline)) {
             return false;
         }
-        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(deadline), selected, key);
+        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, deadline), selected, key);
         keyReporter.expired(key);
         signalStreamRemoval(context, key);
         current.discard(key);
@@ -666,7 +667,7 @@ public final class Database {
     }
 
     /**
-     * Returns the time, in nanoseconds, at which the next key or field expires and {@link #tick} has work. The result
+     * Returns the time of day, in nanoseconds, at which the next key or field expires and {@link #tick} has work. The result
      * is the same on every node.
      */
     public long nextTick() {

@@ -27,19 +27,28 @@ public final class ExpiryIndex {
 
     private boolean isEarliestKnown = true;
 
-    /** Returns the current time in milliseconds, on the clock that expiry uses. */
+    /** Returns the current time in milliseconds. Deadlines are times of day, as in Redis, so they follow corrected clocks. */
     public static long now(ReadContext context) {
-        return context.clock() / NANOS_PER_MILLI;
+        return (context.clock() - context.leadNanos()) / NANOS_PER_MILLI;
     }
 
-    /** Returns the first nanosecond at which a key with this deadline has expired. */
-    static long expiryNanos(long deadline) {
+    /** Returns the replicated time at which a key with this deadline has expired. */
+    static long expiryNanos(ReadContext context, long deadline) {
+        return withLead(expiryNanos(deadline), context.leadNanos());
+    }
+
+    /** Converts a time of day to replicated time. {@link Long#MAX_VALUE} stands for never. */
+    public static long withLead(long nanos, long leadNanos) {
+        return nanos > Long.MAX_VALUE - leadNanos ? Long.MAX_VALUE : nanos + leadNanos;
+    }
+
+    private static long expiryNanos(long deadline) {
         return deadline >= Long.MAX_VALUE / NANOS_PER_MILLI ? Long.MAX_VALUE : (deadline + 1) * NANOS_PER_MILLI;
     }
 
     /** Whether a key with this deadline has expired. */
     static boolean isExpired(ReadContext context, long deadline) {
-        return deadline != NONE && context.isPast(expiryNanos(deadline));
+        return deadline != NONE && context.isPast(expiryNanos(context, deadline));
     }
 
     /**
@@ -85,7 +94,7 @@ public final class ExpiryIndex {
         isEarliestKnown = true;
     }
 
-    /** Returns the time at which the next key expires, in nanoseconds. */
+    /** Returns the time of day at which the next key expires, in nanoseconds. */
     public long next() {
         if (!isEarliestKnown) {
             earliest = Long.MAX_VALUE;

@@ -146,13 +146,17 @@ public final class BackupRestorer {
                                 options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
         Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
         log.reset(info.position());
-        long stamp = Math.max(environment.wallNanos(), info.stamp());
+        long wall = environment.wallNanos();
+        long stamp = Math.max(wall, info.stamp());
+        long lead = alone.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - wall : 0;
         List<LogEntry> entries = new ArrayList<>();
-        entries.add(new LogEntry(index, term, LogEntryCodec.configuration(stamp, alone.at(index))));
+        entries.add(new LogEntry(
+                index, term, LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead)));
         first.ifPresent(command -> entries.add(new LogEntry(
                 index + 1,
                 term,
-                LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)))));
+                LogEntryCodec.withLead(
+                        LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)), lead))));
         log.append(entries);
         log.sync();
         long clusterId = environment.randomId();

@@ -70,7 +70,7 @@ final class Leader implements RoleState {
     void open() {
         CoverageMark.JOINT_CONFIGURATION_INHERITED.reachIf(raft.configuration().isJoint());
         replication.open();
-        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, LogEntryCodec.noop(raft.stamp(0))));
+        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, raft.stamped(LogEntryCodec.noop(0), 0, 0)));
         raft.recovery.elected();
         sendHeartbeat();
         if (raft.applyScheduler.isSuspect()) {
@@ -208,10 +208,9 @@ final class Leader implements RoleState {
         } else if (proposedBytes > raft.limits.budgetBytes()) {
             raft.outbox.add(new RaftEffect.Rejected(propose.batch(), RejectionReason.BUSY));
         } else {
-            long stamp = raft.stamp(propose.wallNanos());
-            byte[] payload = propose.encoded() == null
-                    ? LogEntryCodec.commands(stamp, propose.seed(), propose.commands())
-                    : LogEntryCodec.stamped(propose.encoded(), stamp, propose.seed());
+            byte[] encoded =
+                    propose.encoded() == null ? LogEntryCodec.commands(0, 0, propose.commands()) : propose.encoded();
+            byte[] payload = raft.stamped(encoded, propose.wallNanos(), propose.seed());
             LogEntry entry = new LogEntry(raft.log.lastIndex() + 1, raft.term, payload);
             raft.appendToLog(entry);
             proposed.addLast(new long[] {entry.index(), entry.cost()});

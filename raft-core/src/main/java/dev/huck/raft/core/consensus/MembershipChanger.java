@@ -168,8 +168,8 @@ final class MembershipChanger {
     private void append(Configuration next) {
         promotion = null;
         Raft raft = leading.raft;
-        raft.appendToLog(
-                new LogEntry(raft.log.lastIndex() + 1, raft.term, LogEntryCodec.configuration(raft.stamp(0), next)));
+        raft.appendToLog(new LogEntry(
+                raft.log.lastIndex() + 1, raft.term, raft.stamped(LogEntryCodec.configuration(0, next), 0, 0)));
     }
 
     /** Continues a membership change after the commit index has advanced. */

@@ -60,13 +60,8 @@ public final class Raft {
     long vote;
     long leader;
     long commit;
-    /** A time later than every timestamp in the log, where each command takes one nanosecond. */
-    private long stampEnd;
-    /**
-     * How far replicated time is ahead of this node's monotonic clock, judging by all timestamps that this node has
-     * seen.
-     */
-    private long timeAhead;
+
+    private final ReplicatedTime time;
 
     RoleState role;
     private long tokens;
@@ -86,9 +81,7 @@ public final class Raft {
         this.term = initial.hardState().term();
         this.vote = initial.hardState().vote();
         this.commit = initial.snapshot().index();
-        this.stampEnd = initial.stampEnd();
-        // Only a wall clock can tell how much time has passed since the last entry was written.
-        this.timeAhead = stampEnd - now;
+        this.time = new ReplicatedTime(initial.stampEnd(), initial.lead(), now);
         this.applyScheduler = new ApplyScheduler(this, initial.snapshot());
         this.largeEntryGrace = new LargeEntryGrace(this);
         this.role = new Follower(this);
@@ -395,6 +388,16 @@ public final class Raft {
         return newest == null ? 0 : LogEntryCodec.stamp(newest.get(0).payload());
     }
 
+    /** Returns the wall time of the log's last entry, in nanoseconds since the epoch. */
+    public long newestWallStamp() {
+        return time.newestWallStamp();
+    }
+
+    /** Returns by how many nanoseconds replicated time is ahead of the wall clock at a monotonic time. */
+    public long timeLead(long at, long wallNanos) {
+        return time.stamp(wallNanos, at, configuration().protocol()) - wallNanos;
+    }
+
     /**
      * @return the current configuration
      */
@@ -544,25 +547,19 @@ public final class Raft {
                 leading.suspendLease();
             }
         }
-        observeTimestamp(LogEntryCodec.stamp(entry.payload()), LogEntryCodec.stampEnd(entry.payload()));
-    }
-
-    private void observeTimestamp(long stamp, long end) {
-        stampEnd = Math.max(stampEnd, end);
-        // Not the end timestamp, or replicated time would run further and further ahead in a busy cluster.
-        timeAhead = Math.max(timeAhead, stamp - now);
+        time.observe(entry.payload(), now, configurations.current().protocol());
     }
 
     /**
-     * Returns the next entry's timestamp. Replicated time follows the leader's wall clock, never goes back and never
-     * stands still. A timestamp is therefore no earlier than any timestamp in the log, and advances at least as fast as
-     * this node's monotonic clock: a leader whose wall clock is behind continues from the newest timestamp in the log,
-     * at the pace of its monotonic clock.
+     * Gives the payload of this leader's next entry its time; see {@link ReplicatedTime}.
      *
      * @param wallNanos the wall clock, nanoseconds since the epoch; 0 if it was not read
      */
-    long stamp(long wallNanos) {
-        return Math.max(stampEnd, Math.max(wallNanos, now + timeAhead));
+    byte[] stamped(byte[] payload, long wallNanos, long seed) {
+        int protocol = configuration().protocol();
+        return LogEntryCodec.withLead(
+                LogEntryCodec.stamped(payload, time.stamp(wallNanos, now, protocol), seed),
+                time.lead(wallNanos, now, protocol));
     }
 
     void truncateLog(long from) {
@@ -596,7 +593,7 @@ public final class Raft {
                 outbox.reset(position);
                 configurations.reset(configuration);
                 commit = position.index();
-                observeTimestamp(stamp, stamp);
+                time.observe(stamp, now, configuration.protocol());
                 applyScheduler.reset(position);
             }
         }

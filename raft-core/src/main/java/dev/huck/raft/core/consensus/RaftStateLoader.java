@@ -23,6 +23,7 @@ public final class RaftStateLoader {
     private final RaftLog log;
     private final ConfigurationHistory configurations;
     private long stampEnd;
+    private long lead;
     private DataLossCause loss = DataLossCause.NONE;
     private @Nullable SalvagedTail salvagedTail;
 
@@ -111,6 +112,7 @@ public final class RaftStateLoader {
     public void load(LogEntry entry) {
         log.load(entry);
         stampEnd = Math.max(stampEnd, LogEntryCodec.stampEnd(entry.payload()));
+        lead = LogEntryCodec.lead(entry.payload());
         if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
             Configuration configuration = LogEntryCodec.configuration(entry.index(), entry.payload());
             if (configuration.index() > configurations.current().index()) {
@@ -155,5 +157,9 @@ public final class RaftStateLoader {
 
     long stampEnd() {
         return stampEnd;
+    }
+
+    long lead() {
+        return lead;
     }
 }

@@ -62,7 +62,7 @@ final class GroupRuntime {
                 directory,
                 thread,
                 node.resources().heap(),
-                node.environment()::wallNanos,
+                node.resources().clock()::nanos,
                 () -> runningReplicas(directory.current()));
         // The wall clock may have been set back since the node's last run, so the monotonic clock is mixed in.
         long firstId =

@@ -149,6 +149,15 @@ final class MetricsCatalog {
                     "backups_failing",
                     "Whether this node fails to write backups or to archive the log.",
                     now -> flag(now.health.hasFailed(Health.BACKUPS))),
+            // clocks
+            gauge(
+                    "clock_skew_seconds",
+                    "How far this node's clock is ahead of the majority of the clocks; negative if it is behind.",
+                    now -> now.host.clock().skewNanos() / 1e9),
+            gauge(
+                    "time_lead_seconds",
+                    "How far replicated time is ahead of the clocks, in the group on this node where that is most.",
+                    now -> now.host.clock().leadNanos() / 1e9),
             // health
             gauge(
                     "ready",

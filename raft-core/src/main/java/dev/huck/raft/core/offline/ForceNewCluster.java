@@ -314,9 +314,11 @@ record ForceNewCluster(
     private void append(ProductionEnvironment environment, StartupLogRecovery log) throws IOException {
         Configuration old = found.configuration();
         Configuration alone = new Configuration(0, List.of(self()), old.settings(), old.machine());
-        long stamp = Math.max(environment.wallNanos(), found.stampEnd());
+        long wall = environment.wallNanos();
+        long stamp = Math.max(wall, found.stampEnd());
+        long lead = old.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - wall : 0;
         long index = log.store().last().index() + 1;
-        byte[] payload = LogEntryCodec.configuration(stamp, alone.at(index));
+        byte[] payload = LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead);
         log.store().append(List.of(new LogEntry(index, found.newestTerm() + 1, payload)));
         log.sync();
     }

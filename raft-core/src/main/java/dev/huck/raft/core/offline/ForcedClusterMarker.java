@@ -74,6 +74,8 @@ public final class ForcedClusterMarker {
         if (forced != null && first != null) {
             long stamp = Math.max(environment.wallNanos(), LogEntryCodec.stamp(forced.payload()) + 1);
             byte[] payload = LogEntryCodec.commands(stamp, environment.random().nextLong(), List.of(first));
+            LogEntryCodec.withLead(
+                    payload, LogEntryCodec.lead(forced.payload()) == 0 ? 0 : stamp - environment.wallNanos());
             log.store().append(List.of(new LogEntry(forced.index() + 1, forced.term(), payload)));
         }
         log.sync();

@@ -20,6 +20,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -28,6 +29,7 @@ import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.DiskSpaceMonitor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.StartupReplay;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
@@ -154,6 +156,8 @@ public final class CommandProcessingFixture {
                 new DiskSpaceMonitor(env, manualThread, 0),
                 new DiskBudget(env, options, manualThread).newReplica(),
                 new StartupReplay(),
+                new ProblemSources(),
+                new ClusterClock(env),
                 null);
         builtIns = new BuiltInCommands(
                 host,

@@ -199,6 +199,11 @@ final class RedisImportStepRunner {
         }
 
         @Override
+        public long leadNanos() {
+            return write.leadNanos();
+        }
+
+        @Override
         public long term() {
             return write.term();
         }

@@ -9,7 +9,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.Objects;
 
 /**
- * Does what streams have {@linkplain StreamValue#scheduleAt scheduled} in replicated time: removes expired idempotent IDs, and wakes
+ * Does what streams have {@linkplain StreamValue#scheduleAt scheduled}: removes expired idempotent IDs, and wakes
  * readers that wait to claim a pending entry. A reader that stays blocked schedules its next attempt itself.
  */
 public final class StreamTimers {
@@ -21,7 +21,7 @@ public final class StreamTimers {
         this.readyKeys = readyKeys;
     }
 
-    /** Returns the time, in nanoseconds, at which {@link #tick} has work. The result is the same on every node. */
+    /** Returns the time of day, in nanoseconds, at which {@link #tick} has work. The result is the same on every node. */
     public long nextTick() {
         long next = Long.MAX_VALUE;
         for (int number = 0; number < Database.COUNT; number++) {

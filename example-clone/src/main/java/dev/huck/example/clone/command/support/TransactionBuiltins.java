@@ -41,7 +41,10 @@ public final class TransactionBuiltins {
                 .container("config", "Shows and changes settings of this node.")
                 .local("config|get", atLeast(2), TransactionBuiltins::config, UnaryOperator.identity())
                 .local("config|set", atLeast(3), TransactionBuiltins::config, UnaryOperator.identity())
-                .write("time", arity(0), (context, command, reply) -> time(context.nanos() / 1_000, reply))
+                .write(
+                        "time",
+                        arity(0),
+                        (context, command, reply) -> time((context.nanos() - context.leadNanos()) / 1_000, reply))
                 .write(
                         "publish",
                         arity(2),

@@ -22,6 +22,11 @@ public enum CoverageMark {
     SUSPECT_NODE_ELECTED("a node with a suspect state machine is elected"),
     LEASE_EXPIRES_DURING_READ("a read is repeated because the lease ended while it ran"),
 
+    // ---- clocks
+
+    OWN_CLOCK_OUTVOTED("a node believes other clocks than its own"),
+    TIME_LEAD_RECORDED("a leader records that replicated time is ahead of the clocks"),
+
     // ---- replication and truncation
 
     CONFLICTING_ENTRIES_TRUNCATED("a follower truncates entries that conflict with the leader's"),

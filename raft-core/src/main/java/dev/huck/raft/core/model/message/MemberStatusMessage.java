@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The messages that poll the members for their status, for display to operators. They are handled outside the consensus
- * core, and no decision depends on them.
+ * The messages that poll the members for their status, for display to operators, and for their clocks. They are handled
+ * outside the consensus core.
  */
 public sealed interface MemberStatusMessage extends PeerMessage {
+    /** The first version of the protocol in which a reply can have statistics, or a clock. */
+    int STATISTICS_PROTOCOL = 3;
 
     /**
      * Asks the node at an address for its role and, optionally, its statistics.

@@ -25,8 +25,13 @@ public interface NodeEnvironment extends AutoCloseable {
     /** @return monotonic time in nanoseconds, with an arbitrary origin */
     long nanoTime();
 
-    /** @return the wall clock in nanoseconds since the epoch */
+    /** @return this node's wall clock in nanoseconds since the epoch; see {@link ClusterClock} for the time that counts */
     long wallNanos();
+
+    /** Returns a number that is equal for nodes that read the very same wall clock; 0 if no other node does. */
+    default long clockId() {
+        return 0;
+    }
 
     /**
      * @return an id of the current boot of the operating system; empty if unknown

@@ -3,6 +3,7 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk this replica's part of the node's disk budget
  * @param replay shared by all replicas of the node
  * @param problems finds the problems that the node reports to the other members
+ * @param clock the time of day that the node believes
  * @param heap monitors the heap; null if the heap can't be measured
  */
 public record ProcessResources(
@@ -31,6 +33,7 @@ public record ProcessResources(
         ReplicaDiskUsage disk,
         StartupReplay replay,
         ProblemSources problems,
+        ClusterClock clock,
         @Nullable HeapMonitor heap) {
 
     /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
@@ -47,6 +50,7 @@ public record ProcessResources(
                 new DiskBudget(environment, options, files).newReplica(),
                 new StartupReplay(),
                 new ProblemSources(),
+                new ClusterClock(environment),
                 environment
                         .heap()
                         .map(heap -> new HeapMonitor(heap, environment.newThread("heap"), environment::nanoTime))
@@ -67,6 +71,7 @@ public record ProcessResources(
                 disk.budget().newReplica(),
                 replay,
                 problems.forReplica(),
+                clock,
                 heap);
     }
 

@@ -54,6 +54,8 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private static final int HEAP_BUDGET_DIVISOR = 8;
     private static final long MIN_BUDGET_BYTES = 1L << 20;
 
+    private static final long PROCESS_ID = new SecureRandom().nextLong();
+
     private final Options options;
     private final InstantSource clock;
     private final Consumer<Throwable> failed;
@@ -90,6 +92,12 @@ public final class ProductionEnvironment implements NodeEnvironment {
     public long wallNanos() {
         Instant now = clock.instant();
         return Math.addExact(Math.multiplyExact(now.getEpochSecond(), 1_000_000_000L), now.getNano());
+    }
+
+    /** The nodes of a test often share a clock, and expect to see at once that the test has moved it. */
+    @Override
+    public long clockId() {
+        return PROCESS_ID + System.identityHashCode(clock);
     }
 
     @Override

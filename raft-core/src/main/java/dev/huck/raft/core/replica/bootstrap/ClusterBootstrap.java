@@ -42,6 +42,7 @@ import org.slf4j.Logger;
 public final class ClusterBootstrap {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CLOCK_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a node that has promised waits to be contacted by the new cluster before it asks to join. */
     private static final long FOUNDER_CONTACT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -66,6 +67,7 @@ public final class ClusterBootstrap {
     private @Nullable BootstrapVote pledge;
 
     private boolean writing;
+    private boolean awaitsClocks;
     /** Whether this node still waits for a cluster to be created or discovered. */
     private boolean bootstrapping;
     /** When this node first discovered an existing cluster; 0 if it has not. */
@@ -86,6 +88,9 @@ public final class ClusterBootstrap {
 
         /** Whether a leader is known. */
         boolean hasLeader();
+
+        /** Returns the time of day on which a new cluster's members agree; 0 until they have been asked. */
+        long timeAmong(Configuration first);
 
         /** Runs a file task in order with the log's writes, and afterwards a callback on the event loop. */
         void write(FileTask work, Runnable then);
@@ -324,9 +329,19 @@ public final class ClusterBootstrap {
                         .toList(),
                 settings,
                 machine);
+        long time = host.timeAmong(first);
+        if (time == 0) {
+            if (!awaitsClocks) {
+                awaitsClocks = true;
+                thread.schedule(CLOCK_RETRY_NANOS, () -> {
+                    awaitsClocks = false;
+                    decide();
+                });
+            }
+            return;
+        }
         long cluster = environment.random().nextLong() | 1;
-        BootstrapVote founding =
-                BootstrapVote.createCluster(cluster, LogEntryCodec.configuration(environment.wallNanos(), first));
+        BootstrapVote founding = BootstrapVote.createCluster(cluster, LogEntryCodec.configuration(time, first));
         write(founding, () -> {
             if (isInCluster()) {
                 deletePromise(); // An operator has meanwhile added this node to another cluster.

@@ -35,6 +35,11 @@ final class BootstrapNodeAdapter implements ClusterBootstrap.NodeCallbacks {
     }
 
     @Override
+    public long timeAmong(Configuration first) {
+        return group.clocks == null ? group.host.clock().nanos() : group.clocks.timeAmong(first);
+    }
+
+    @Override
     public void write(ClusterBootstrap.FileTask work, Runnable then) {
         group.writer.run(store -> work.run(), () -> group.mailbox.post(then));
     }

@@ -21,6 +21,7 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.replica.blocking.BlockedCommandOrderKeeper;
@@ -49,12 +50,18 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     /** Larger entries are not compressed, because compression needs three times their memory. */
     private static final long MAX_COMPRESSED_BYTES = 64 << 20;
 
+    private static final long CLOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
 
     private final NodeEnvironment environment;
     private final Options options;
+    private final ClusterClock clock;
+
+    /** When this leader's writes began to wait for another node's clock. */
+    private @Nullable Long awaitsClockSince;
+
     private final Raft raft;
     private final ReplicatedMachine machine;
     private final Supplier<HuckException> notLeader;
@@ -94,6 +101,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
             Consumer<ForwardingMessage> send) {
         this.environment = host.environment();
         this.options = host.options();
+        this.clock = host.clock();
         this.raft = raft;
         this.machine = machine;
         this.notLeader = notLeader;
@@ -173,7 +181,8 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         }
         // Writes wait until a leadership transfer has ended, and until it is known whether the previous leader accepted
         // the commands forwarded before them.
-        boolean mayPropose = raft.transferee() == 0 && (raft.role() != Role.LEADER || forwarder.isEmpty());
+        boolean mayPropose =
+                raft.transferee() == 0 && (raft.role() != Role.LEADER || (forwarder.isEmpty() && !awaitsClock(now)));
         boolean isDue = !writes.isEmpty() && !(mayPropose && waitsForMore(writes.size(), now));
         if (isDue) {
             writes = returnOutOfOrder(failWrongTerm(writes));
@@ -189,6 +198,19 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         if (!isIdle()) {
             scheduleTimeoutCheck();
         }
+    }
+
+    /**
+     * Whether writes wait because a node that has just started knows no time yet. They would get the time at which the cluster
+     * stopped, and their keys would expire as soon as the time is known.
+     */
+    private boolean awaitsClock(long now) {
+        if (clock.isAgreed() || writes.isEmpty()) {
+            return false;
+        }
+        long since = awaitsClockSince == null ? now : awaitsClockSince;
+        awaitsClockSince = since;
+        return now - since < CLOCK_TIMEOUT_NANOS;
     }
 
     /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
@@ -240,7 +262,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
             RaftEvent.Propose propose = new RaftEvent.Propose(
                     ++lastBatch,
                     commands,
-                    environment.wallNanos(),
+                    clock.agreedNanos(),
                     environment.random().nextLong(),
                     encoded);
             propose(propose, next, now, deadline + raft.limits().extraTimeoutFor(bytes));

@@ -121,6 +121,9 @@ final class EffectExecutor implements RaftEffect.Handler {
         group.duplicateDetector.setConfiguration(configuration);
         group.registration.configurationChanged(configuration);
         group.settings.warnIfOverridden(configuration);
+        if (group.clocks != null) {
+            group.clocks.poll();
+        }
         group.writer.setDurability(configuration.settings().durability());
         // The clients of a replica that leaves its group are routed to another replica. A joining node first receives
         // the configurations from before its own.

@@ -9,6 +9,7 @@ import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage;
+import dev.huck.raft.core.replica.monitor.ClockPoller;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 
@@ -90,11 +91,19 @@ final class PeerMessageRouter implements PeerMessage.Handler {
 
     @Override
     public void on(MemberStatusMessage.StatusRequest question) {
-        group.statusPoller.onQuestion(question, sender, group.raft.role());
+        if (group.clocks != null && ClockPoller.isForClock(question.call())) {
+            group.clocks.onRequest(question, sender, group.raft.role());
+        } else {
+            group.statusPoller.onQuestion(question, sender, group.raft.role());
+        }
     }
 
     @Override
     public void on(MemberStatusMessage.StatusReply answer) {
+        if (group.clocks != null && ClockPoller.isForClock(answer.call())) {
+            group.clocks.onReply(answer);
+            return;
+        }
         group.statusPoller.onAnswer(answer, sender, isSameCluster());
         if (group.joinCheck != null) {
             group.joinCheck.onStatusAnswer(answer, sender, envelope.clusterId());

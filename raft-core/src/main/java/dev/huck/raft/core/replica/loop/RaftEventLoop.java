@@ -21,6 +21,7 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
+import dev.huck.raft.core.replica.monitor.ClockProblems;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
@@ -92,6 +93,11 @@ public final class RaftEventLoop {
             group.observer.started(raft.loss(), group.startupEvents);
             executeEffects();
             announceIncarnation(INCARNATION_ANNOUNCEMENTS);
+            if (group.clocks != null) {
+                group.clocks.start();
+                host.problems().add(new ClockProblems(host.clock(), environment::nanoTime, () -> view.configuration()
+                        .protocol()));
+            }
             group.bootstrap.start();
             group.machine.start(raft.last().index());
         });
@@ -349,10 +355,16 @@ public final class RaftEventLoop {
                     raft.restartApplyTimeout(environment.nanoTime());
                 }
                 raft.wake(environment.nanoTime());
+                reportTimeLead();
                 executeEffects();
                 mailbox.wake(); // Requests that did not wake the event loop are handled at this tick at the latest.
             });
         });
+    }
+
+    private void reportTimeLead() {
+        long wall = host.clock().agreedNanos();
+        host.clock().setLead(this, wall == 0 ? 0 : raft.timeLead(environment.nanoTime(), wall));
     }
 
     // ---- shutdown
@@ -389,6 +401,10 @@ public final class RaftEventLoop {
         group.membershipRequests.stop(gone);
         group.registration.stop();
         group.bootstrap.stop();
+        if (group.clocks != null) {
+            group.clocks.stop();
+        }
+        host.clock().setLead(this, 0);
         Consumer<@Nullable HuckException> end = hung -> {
             group.calls.failUnknown();
             group.machine.releaseResources();

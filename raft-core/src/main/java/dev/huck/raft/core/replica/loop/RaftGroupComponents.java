@@ -33,6 +33,7 @@ import dev.huck.raft.core.replica.membership.LeadershipTransfers;
 import dev.huck.raft.core.replica.membership.MemberStatusPoller;
 import dev.huck.raft.core.replica.membership.MembershipRequestHandler;
 import dev.huck.raft.core.replica.membership.SelfRegistration;
+import dev.huck.raft.core.replica.monitor.ClockPoller;
 import dev.huck.raft.core.replica.monitor.EventLoopObserver;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.monitor.RecoveryProgressLogger;
@@ -79,6 +80,10 @@ final class RaftGroupComponents {
     JoinClusterIdCheck joinCheck;
 
     final MemberStatusPoller statusPoller;
+
+    /** Null except in the default group, which compares the clocks for the whole node. */
+    final @Nullable ClockPoller clocks;
+
     final PeerTransportCaller peerTransports;
     final SnapshotCoordinator snapshotCoordinator;
     final ClientRequestProcessor requests;
@@ -231,6 +236,9 @@ final class RaftGroupComponents {
                 record.storeId(),
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
+        this.clocks = replica == null
+                ? new ClockPoller(environment, thread, peers, raft, host.clock(), versions.protocolMax())
+                : null;
         this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
         this.requests = new ClientRequestProcessor(host, raft, machine, this::notLeaderError, batches, peers::send);
         // Answers also go to the follower's last seen address, so a follower that has moved receives them before the

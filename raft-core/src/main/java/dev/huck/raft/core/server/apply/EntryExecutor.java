@@ -124,6 +124,8 @@ final class EntryExecutor {
         EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
         int version = state.configuration().machine();
         context.version(version);
+        long lead = LogEntryCodec.lead(entry.payload());
+        context.lead(lead);
         context.beginEntry(
                 entry.index(),
                 entry.term(),
@@ -152,6 +154,7 @@ final class EntryExecutor {
                 listener.onEffectsProcessed();
             }
             state.commandApplied(entry.index(), context.nanos());
+            state.setTimeLead(lead);
         }
         return true;
     }

@@ -148,11 +148,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void onDigestMessage(DigestMessage message, String sender) {
-        long receivedAt = environment.wallNanos();
         inbox.execute(() -> message.handle(new DigestMessage.Handler() {
             @Override
             public void on(DigestMessage.DigestReport report) {
-                parts.divergenceDetector.onReport(report, receivedAt);
+                parts.divergenceDetector.onReport(report);
             }
 
             @Override

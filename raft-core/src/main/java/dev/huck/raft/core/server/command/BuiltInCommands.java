@@ -122,7 +122,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         table.add(
                 CommandSpec.of("time", Arity.arity(0), "loading", "stale", "fast", "reserved")
                         .help("Returns the node's clock."),
-                BuiltInCommandHandler.answer((command, reply) -> time(env, reply)));
+                BuiltInCommandHandler.answer(
+                        (command, reply) -> time(host.clock().nanos(), reply)));
         RedisTopology topology = new RedisTopology(options, cluster);
         SnapshotCommands saving = new SnapshotCommands(
                 cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
@@ -392,8 +393,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                 command);
     }
 
-    private static void time(NodeEnvironment env, Reply reply) {
-        long micros = Math.floorDiv(env.wallNanos(), 1_000L);
+    private static void time(long nanos, Reply reply) {
+        long micros = Math.floorDiv(nanos, 1_000L);
         reply.array(2);
         reply.text(Long.toString(Math.floorDiv(micros, 1_000_000L)));
         reply.text(Long.toString(Math.floorMod(micros, 1_000_000L)));

@@ -57,7 +57,7 @@ public final class ServerWiring implements ConnectedClients {
             GroupContext group) {
         NodeEnvironment env = host.environment();
         Options options = host.options();
-        this.state = new ReplicatedState(machines, snapshots, this::now, env::wallNanos);
+        this.state = new ReplicatedState(machines, snapshots, this::now, host.clock()::agreedNanos);
         AuthenticationUserTable users = new AuthenticationUserTable();
         Authenticator inherited = group.sharedAuthenticator();
         AclLog denials = inherited == null ? new AclLog() : inherited.log();

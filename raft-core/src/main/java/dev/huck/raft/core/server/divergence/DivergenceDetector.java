@@ -36,7 +36,6 @@ public final class DivergenceDetector {
     private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final LongSupplier clock;
-    private final ClockSkewMonitor clocks;
     private final Consumer<StateDivergence> listener;
     private final StateDigest digest;
     /** For each peer, the oldest digest report about an entry that this node has not applied yet. */
@@ -115,7 +114,7 @@ public final class DivergenceDetector {
     /**
      * Creates a detector that sends no digests until {@link #start} is called.
      *
-     * @param clock this node's wall clock
+     * @param clock this node's wall clock, which earlier releases compare with their own
      * @param listener is notified once of each divergence
      */
     public DivergenceDetector(
@@ -129,7 +128,6 @@ public final class DivergenceDetector {
         this.inbox = inbox;
         this.state = state;
         this.clock = clock;
-        this.clocks = new ClockSkewMonitor(channel);
         this.listener = listener;
         this.digest = state.digest();
         // Responses to an earlier process of this node may still arrive, so request ids must not repeat.
@@ -195,15 +193,8 @@ public final class DivergenceDetector {
         }
     }
 
-    /**
-     * Handles a member's periodic digest report.
-     *
-     * @param receivedAt the wall clock when the report arrived, which may be long ago if a snapshot was loaded since
-     */
-    public void onReport(DigestReport report, long receivedAt) {
-        if (report.wallNanos() != 0) {
-            clocks.compareClock(report.storeId(), report.wallNanos(), receivedAt);
-        }
+    /** Handles a member's periodic digest report. */
+    public void onReport(DigestReport report) {
         if (state.outOfServiceError() != null || state.configuration().member(report.storeId()) == null) {
             return;
         }

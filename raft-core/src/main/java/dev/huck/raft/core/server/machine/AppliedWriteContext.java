@@ -30,6 +30,7 @@ public final class AppliedWriteContext implements WriteContext {
 
     private long entryStamp;
     private long nanos;
+    private long leadNanos;
     private long seed;
     private int version = 1;
     private ExecutionObserver observer = new ExecutionObserver();
@@ -77,6 +78,11 @@ public final class AppliedWriteContext implements WriteContext {
     /** Sets the state machine's command version for the following commands. */
     public void version(int inUse) {
         version = inUse;
+    }
+
+    /** Sets the {@link #leadNanos} of the following commands. */
+    public void lead(long nanos) {
+        leadNanos = nanos;
     }
 
     /**
@@ -327,6 +333,11 @@ public final class AppliedWriteContext implements WriteContext {
     @Override
     public long nanos() {
         return nanos;
+    }
+
+    @Override
+    public long leadNanos() {
+        return leadNanos;
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class CurrentReadContext implements ReadContext {
     private final LongSupplier ownClock;
     private long index;
     private long appliedNanos;
+    private long leadNanos;
     /** The time that the current read sees. The log has this time, or a later one. */
     private long nanos;
 
@@ -38,6 +39,10 @@ public final class CurrentReadContext implements ReadContext {
     void moveTo(long toIndex, long toNanos) {
         index = toIndex;
         appliedNanos = toNanos;
+    }
+
+    void setLead(long nanos) {
+        leadNanos = nanos;
     }
 
     /**
@@ -89,9 +94,14 @@ public final class CurrentReadContext implements ReadContext {
     }
 
     @Override
+    public long leadNanos() {
+        return leadNanos;
+    }
+
+    @Override
     public long clock() {
         long now = leaderTime();
-        return Math.max(now == 0 ? ownClock.getAsLong() : now, nanos);
+        return Math.max(now == 0 ? ownClock.getAsLong() + leadNanos : now, nanos);
     }
 
     private long leaderTime() {

@@ -21,6 +21,7 @@ import java.util.Map;
  * @param subscriberCounts the numbers of pub/sub subscribers
  * @param groups the other groups; empty except in the default group
  * @param schemas the schemas of the members' programs
+ * @param timeLead how far replicated time is ahead of the clocks
  */
 public record ReplicatedClientState(
         SessionTable sessions,
@@ -28,7 +29,8 @@ public record ReplicatedClientState(
         AppliedAclUserTable users,
         SubscriberCountTable subscriberCounts,
         AppliedGroupDirectory groups,
-        SchemaTable schemas) {
+        SchemaTable schemas,
+        AppliedTimeLead timeLead) {
     /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
     private static final byte TIMERS_FORMAT = 'T';
 
@@ -45,7 +47,8 @@ public record ReplicatedClientState(
                 new AppliedAclUserTable(AclUserTable.EMPTY),
                 new SubscriberCountTable(),
                 new AppliedGroupDirectory(GroupDirectory.EMPTY),
-                new SchemaTable());
+                new SchemaTable(),
+                new AppliedTimeLead(0));
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -55,8 +58,9 @@ public record ReplicatedClientState(
             AclUserTable users,
             Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
             GroupDirectory groups,
-            SchemaTable schemas) {
-        /** Writes the groups, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+            SchemaTable schemas,
+            long timeLead) {
+        /** Writes the groups, the lead, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             writeTo(out, false);
         }
@@ -64,6 +68,7 @@ public record ReplicatedClientState(
         /** Like {@link #writeTo(DataOutput)}, and says whether a {@link SnapshotWithTimers} follows. */
         void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
+            AppliedTimeLead.write(timeLead, out);
             if (hasTimers) {
                 out.writeByte(TIMERS_FORMAT);
             }
@@ -82,7 +87,8 @@ public record ReplicatedClientState(
                 users.get(),
                 subscriberCounts.capture(),
                 groups.get(),
-                schemas.capture());
+                schemas.capture(),
+                timeLead.get());
     }
 
     /**
@@ -96,6 +102,11 @@ public record ReplicatedClientState(
         GroupDirectory groups = GroupDirectory.EMPTY;
         if (GroupDirectoryCodec.isTag(format)) {
             groups = GroupDirectoryCodec.read(format, in);
+            format = in.readByte();
+        }
+        long timeLead = 0;
+        if (format == AppliedTimeLead.FORMAT) {
+            timeLead = in.readLong();
             format = in.readByte();
         }
         if (format == TIMERS_FORMAT) {
@@ -127,6 +138,7 @@ public record ReplicatedClientState(
                 new AppliedAclUserTable(users),
                 subscriberCounts,
                 new AppliedGroupDirectory(groups),
-                schemas);
+                schemas,
+                new AppliedTimeLead(timeLead));
     }
 }

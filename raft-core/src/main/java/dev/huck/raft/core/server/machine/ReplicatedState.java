@@ -190,6 +190,12 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         commandApplied(toIndex, stamp);
     }
 
+    /** Records the lead of the last command. Other entries leave it, as their leader may not have read a clock. */
+    public void setTimeLead(long nanos) {
+        clients.timeLead().set(nanos);
+        readPoint.setLead(nanos);
+    }
+
     public void configured(Configuration to) {
         configuration = to;
         allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
@@ -360,6 +366,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         stamp = 0;
         applied(restored.position().index(), restored.position().term(), restored.stamp());
         clients = with;
+        readPoint.setLead(with.timeLead().get());
         configured(restored.configuration());
         digest.begin(index, restored.digest());
         machine = fresh;

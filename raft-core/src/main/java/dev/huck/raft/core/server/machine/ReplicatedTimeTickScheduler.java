@@ -4,6 +4,7 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class ReplicatedTimeTickScheduler {
     private static final int MAX_BACK_OFF_DOUBLINGS = 5;
 
     private final NodeEnvironment environment;
+    private final ClusterClock clock;
     private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final WriteExecutor executor;
@@ -62,6 +64,7 @@ public final class ReplicatedTimeTickScheduler {
     /** @param isForwarding whether this node accepts writes while it is a follower */
     public ReplicatedTimeTickScheduler(
             NodeEnvironment environment,
+            ClusterClock clock,
             BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
@@ -70,6 +73,7 @@ public final class ReplicatedTimeTickScheduler {
             InternalClients clients) {
         this.isForwarding = isForwarding;
         this.environment = environment;
+        this.clock = clock;
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
@@ -78,15 +82,15 @@ public final class ReplicatedTimeTickScheduler {
     }
 
     /**
-     * Returns the time that a command would get if this node wrote it to the log now. That is this node's wall clock
-     * or, if an earlier leader's clock was ahead, the last replicated time plus the time elapsed since. On a follower
-     * the value is an estimate, which is good enough to decide whether a read needs a tick first.
+     * Returns the time that a command would get if this node wrote it to the log now. That is the cluster's clock
+     * or, if replicated time is ahead, the last replicated time plus the time elapsed since. On a follower, and while
+     * the lead shrinks, the value is an estimate, which is good enough to decide whether a read needs a tick first.
      *
      * @return nanoseconds since the epoch; 0 while this node can't submit a tick
      */
     public long now() {
         return (replicator.isLeader() || isForwarding) && state.allSupportBlocking()
-                ? Math.max(environment.wallNanos(), lastReplicatedTime + environment.nanoTime() - lastChangedAt)
+                ? Math.max(clockWithLead(), lastReplicatedTime + environment.nanoTime() - lastChangedAt)
                 : 0;
     }
 
@@ -101,8 +105,13 @@ public final class ReplicatedTimeTickScheduler {
             return 0;
         }
         observeReplicatedTime();
-        long wall = environment.wallNanos() - (replicator.isLeader() ? 0 : clockSkew);
+        long wall = clockWithLead() - (replicator.isLeader() ? 0 : clockSkew);
         return Math.max(wall - lastReplicatedTime, environment.nanoTime() - lastChangedAt);
+    }
+
+    /** Returns the cluster's clock on the scale of replicated time. */
+    private long clockWithLead() {
+        return clock.agreedNanos() + state.readContext().leadNanos();
     }
 
     /** Returns the index of this node's last successful tick, which a follower may not have applied yet. */
@@ -221,7 +230,7 @@ public final class ReplicatedTimeTickScheduler {
         isTickInFlight = true;
         readers = nextReaders;
         nextReaders = new ArrayList<>();
-        long sentAt = environment.wallNanos();
+        long sentAt = clockWithLead();
         InternalClient sender = isForwarding || replicator.isLeader() ? client() : forwardingClient();
         sender.write(InternalLogCommands.TICK)
                 .whenComplete(

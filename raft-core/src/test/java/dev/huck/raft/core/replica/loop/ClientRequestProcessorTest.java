@@ -15,6 +15,8 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.platform.env.ClusterClock;
+import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
@@ -55,6 +57,8 @@ final class ClientRequestProcessorTest {
                         null,
                         null,
                         null,
+                        new ProblemSources(),
+                        new ClusterClock(shell.environment),
                         null),
                 raft,
                 shell.machines,

@@ -91,7 +91,7 @@ class DivergenceDetectorTest {
                     return;
                 }
                 if (message instanceof DigestMessage.DigestReport report) {
-                    agreement.onReport(report, report.wallNanos());
+                    agreement.onReport(report);
                 } else if (message instanceof DigestMessage.DigestRequest question) {
                     calls.add(question.call());
                     if (--rebuiltAtQuestion == 0) {

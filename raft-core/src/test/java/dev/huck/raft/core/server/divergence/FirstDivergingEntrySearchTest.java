@@ -108,7 +108,7 @@ class FirstDivergingEntrySearchTest {
     }
 
     private void reported(long peer, long index, long digest) {
-        agreement.onReport(new DigestReport(peer, index, digest, 0), 0);
+        agreement.onReport(new DigestReport(peer, index, digest, 0));
     }
 
     /** Returns and clears the digest requests that the node has sent since the last call. */

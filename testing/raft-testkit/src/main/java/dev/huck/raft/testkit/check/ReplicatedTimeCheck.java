@@ -7,8 +7,8 @@ import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 
 /**
  * Checks that replicated time advances like real time, whatever the wall clocks show, because data expires by
- * replicated time. A leader's timestamp must be at least the previous timestamp plus the time since the leader received
- * that one. So a change of leaders loses at most the time that the last entry needed to reach the new leader. There is
+ * replicated time. A leader's timestamp must be at least the previous timestamp plus nine tenths of the time since the
+ * leader received that one, because time that is ahead runs a tenth slower. So a change of leaders loses at most the time that the last entry needed to reach the new leader. There is
  * one instance per process.
  */
 public final class ReplicatedTimeCheck {
@@ -43,12 +43,13 @@ public final class ReplicatedTimeCheck {
             return;
         }
         long passed = Math.max(0, since - seenAt);
-        long expected = stamp + passed;
+        long expected = stamp + passed - passed / 10;
         if (core.role() == Role.LEADER && newest.term() == core.term() && stamp > 0 && given < expected) {
             report.violated(
                     PACE,
                     "store " + core.storeId() + ", which leads term " + core.term() + ", stamps entry " + newest.index()
-                            + " " + (expected - given) / 1_000_000 + " ms earlier than the previous timestamp plus the "
+                            + " " + (expected - given) / 1_000_000
+                            + " ms earlier than the previous timestamp plus nine tenths of the "
                             + passed / 1_000_000 + " ms that have passed since");
         }
         if (given > expected) {

@@ -50,7 +50,8 @@ final class ModelCheckStateTokenizer {
             "RaftLog.terms",
             "RaftLog.end",
             "RaftLog.sizes",
-            "Raft.timeAhead",
+            "ReplicatedTime.newest",
+            "ReplicatedTime.newestAt",
             "Member.nodeId",
             "Member.address");
     /**
@@ -58,7 +59,7 @@ final class ModelCheckStateTokenizer {
      * totals whose limits are never reached.
      */
     static final Set<String> LOCAL = Set.of(
-            "Raft.stampEnd",
+            "ReplicatedTime.end",
             "Raft.tokens",
             "LogReplicator.streams",
             "Leader.proposed",

@@ -194,6 +194,9 @@ public final class Simulation {
         // bootstrap after healing.
         if (world.violation() == null) {
             heal();
+            if (!isBareQuorum) {
+                cluster.time().onHealed();
+            }
         }
         if (runUntil(cluster.health()::hasLeader, TEN_ELECTIONS, "no leader within ten election timeouts of healing")
                 && (!profile.hasGroups || groupsSettle())

@@ -16,6 +16,9 @@ import dev.huck.raft.core.consensus.invariant.MembershipChangeCheck;
 import dev.huck.raft.core.consensus.invariant.TermAndIndexMonotonicityCheck;
 import dev.huck.raft.core.consensus.invariant.VoteOncePerTerm;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.testkit.check.ConfigurationSafetyCheck;
 import dev.huck.raft.testkit.check.LeaderStepDownCheck;
 import dev.huck.raft.testkit.check.LeaseSafetyCheck;
@@ -74,6 +77,10 @@ public final class InvariantChecker implements SimLog.LogObserver {
     private final LeaseSafetyCheck leases;
     private final StateMachineSafetyCheck applied;
     private final Map<Long, SimHost> stores = new HashMap<>();
+
+    /** Null for a group, because the default group's voters decide whose clocks count. */
+    private @Nullable MajorityTimeCheck clocks;
+
     /**
      * The lost disks by store id. Their entries still count as acknowledged, because the remaining nodes are enough to
      * preserve them.
@@ -161,6 +168,10 @@ public final class InvariantChecker implements SimLog.LogObserver {
     void resetAfterLostBootstrap() {
         matching.resetAfterLostBootstrap();
         configurations.resetAfterLostBootstrap();
+    }
+
+    void checkClocks(MajorityTimeCheck check) {
+        clocks = check;
     }
 
     VoteOncePerTerm votes() {
@@ -307,6 +318,9 @@ public final class InvariantChecker implements SimLog.LogObserver {
             before.contactSinceSend.observe(core, process.host().monotonic(world.eventStartNanos()));
         }
         before.time.observe(core);
+        if (clocks != null) {
+            observeClock(clocks, process.host(), core.configuration());
+        }
         if (hasCoreChanged) {
             before.progress.observe(core);
             before.appendOnly.observe(core);
@@ -358,6 +372,27 @@ public final class InvariantChecker implements SimLog.LogObserver {
             before.configuration = core.configuration();
             process.host().configuration(before.configuration);
             before.base = core.base().index();
+        }
+    }
+
+    private void observeClock(MajorityTimeCheck check, SimHost host, Configuration configuration) {
+        int voters = 0;
+        long voter = 0;
+        for (Member member : configuration.members()) {
+            if (member.votesInNew() || member.votesInOld()) {
+                voters++;
+                voter = member.storeId();
+            }
+        }
+        int protocol = configuration.protocol();
+        if (voters == 1) {
+            check.onUnconfirmed(stores.getOrDefault(voter, host));
+        }
+        if (voters > 0 && protocol < MemberStatusMessage.STATISTICS_PROTOCOL) {
+            check.onUnconfirmed(host);
+        }
+        if (voters > 0 && protocol < LogEntryCodec.LEAD_PROTOCOL) {
+            check.onProtocolWithoutLead();
         }
     }
 
@@ -452,6 +487,9 @@ public final class InvariantChecker implements SimLog.LogObserver {
     public void appended(LogPosition previous, LogEntry entry) {
         matching.appended(previous, entry);
         configurations.appended(entry);
+        if (clocks != null) {
+            clocks.appended(entry);
+        }
     }
 
     @Override

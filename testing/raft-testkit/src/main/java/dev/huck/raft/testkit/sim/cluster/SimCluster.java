@@ -60,6 +60,7 @@ public final class SimCluster {
     private final StateMachineCorruptionFault corruption;
     private final DataLossBudget budget;
     private final SimGroups groups;
+    private final MajorityTimeCheck time;
     private @Nullable SimHost slowest;
     private @Nullable SimApplication application;
     private boolean faultsEnded;
@@ -109,6 +110,10 @@ public final class SimCluster {
             setup.chooseInitialVersions(host);
             hosts.add(host);
         }
+        this.time = new MajorityTimeCheck(
+                world, hosts, profile.rate(SimFaultKind.DRIFT) + profile.rate(SimFaultKind.WILD_CLOCK) > 0);
+        time.onClocksSet();
+        invariants.checkClocks(time);
         this.network = new SimNetwork(world, hosts, profile, corruption);
         PersistBeforeSendCheck persistence =
                 new PersistBeforeSendCheck(world, invariants.votes(), profile.durability == Durability.HIGH);
@@ -138,6 +143,10 @@ public final class SimCluster {
                 }
             }
         });
+    }
+
+    public MajorityTimeCheck time() {
+        return time;
     }
 
     private boolean isForGroups(byte[] frame) {

@@ -35,6 +35,8 @@ public final class FaultScheduler {
     private final SimApplication application;
     private final List<String> injectedFaults = new ArrayList<>();
     private Runnable afterFault = () -> {};
+    private final int hostWithWrongClock;
+    private long wrongClockError;
     private boolean over;
 
     public FaultScheduler(
@@ -45,6 +47,7 @@ public final class FaultScheduler {
             SimOperator operator,
             SimApplication application) {
         this.application = application;
+        this.hostWithWrongClock = world.random("wrong clock").nextInt(profile.voters);
         this.disks = new DiskFaultInjector(world, cluster, operator);
         this.groupOperator = new GroupOperator(world, cluster, operator, application);
         this.replicas = new ReplicaFaultInjector(world, cluster, operator);
@@ -135,6 +138,7 @@ public final class FaultScheduler {
             case REPLACEMENT -> operator.replaceVoter(random);
             case LOST_DISK -> operator.loseDisk(victim(random));
             case WALL_CLOCK -> jumpWallClocks(random);
+            case WRONG_CLOCK -> setWrongClock(random);
             case MEMBERS -> operator.changeMembers(random);
             case NEW_ADDRESSES -> cluster.addresses().moveAll(random);
             case SNAPSHOT -> operator.takeSnapshot(random);
@@ -159,6 +163,17 @@ public final class FaultScheduler {
 
     private boolean jumpWallClocks(SimRandom random) {
         cluster.hosts().forEach(host -> host.jump(random.nextLong(-3_600_000 * MILLI, 3_600_000 * MILLI)));
+        cluster.time().onClocksSet();
+        return true;
+    }
+
+    /** Every order of magnitude from a second to ten years is as likely. The host is the same throughout a run. */
+    private boolean setWrongClock(SimRandom random) {
+        long size = (long) (1_000 * MILLI * StrictMath.pow(10, 8.5 * random.nextDouble()));
+        long error = wrongClockError != 0 && random.chance(0.5) ? 0 : random.chance(0.5) ? size : -size;
+        cluster.hosts().get(hostWithWrongClock).jump(error - wrongClockError);
+        wrongClockError = error;
+        cluster.time().onClocksSet();
         return true;
     }
 

@@ -142,6 +142,8 @@ public enum SimFaultKind {
             "clock: monotonic clocks that run apart by more than the bound, so that leases do not hold"),
     /** Wall clocks jump forward or back. */
     WALL_CLOCK(RateUnit.EVERY, 0.5, 4_000, 20_000, "clock: wall clocks that jump by up to an hour"),
+    /** One host's wall clock is set wrong, and right again. */
+    WRONG_CLOCK(RateUnit.EVERY, 0.5, 1_000, 8_000, "clock: one host's wall clock is wrong, by a second or by years"),
 
     /** Members are removed, and rejoin with empty disks. */
     MEMBERS(RateUnit.EVERY, 0.7, 2_000, 12_000, "membership: nodes are removed, and rejoin with empty disks"),

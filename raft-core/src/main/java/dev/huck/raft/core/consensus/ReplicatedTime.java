@@ -1,0 +1,99 @@
+package dev.huck.raft.core.consensus;
+
+import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Chooses the timestamps of a leader's entries. Replicated time follows the wall clock, never goes back and never stands
+ * still: if it is ahead of the wall clock, it continues from the newest entry by this node's monotonic clock.
+ *
+ * <p>From {@linkplain LogEntryCodec#LEAD_PROTOCOL protocol 6} on, it then runs a tenth slower until the wall clock has caught
+ * up, and each entry records the lead that remains. Nothing that waits for a duration ends early because of that.
+ */
+final class ReplicatedTime {
+    /** While time is ahead, it loses this fraction of the time that passes. */
+    private static final int SLOWDOWN = 10;
+
+    /** A longer lead stays, because removing it would lengthen all timeouts for weeks or years. */
+    private static final long MAX_REMOVED_LEAD_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    /** The entries' wall time goes back only by more than this, which the clocks of successive leaders never differ by. */
+    private static final long MIN_CORRECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A time later than every timestamp in the log, where each command takes one nanosecond. */
+    private long end;
+
+    /** The replicated time when the newest entry arrived. */
+    private long newest;
+
+    /** When the newest entry arrived, in monotonic nanoseconds. */
+    private long newestAt;
+
+    private long lead;
+
+    /** Starts without the time that has passed since the log's last entry, which only a wall clock can tell. */
+    ReplicatedTime(long end, long lead, long now) {
+        this.end = end;
+        this.newest = end;
+        this.newestAt = now;
+        this.lead = lead;
+    }
+
+    /** Takes note of an entry that is appended to the log. */
+    void observe(byte[] payload, long now, int protocol) {
+        observe(LogEntryCodec.stamp(payload), now, protocol);
+        end = Math.max(end, LogEntryCodec.stampEnd(payload));
+        lead = LogEntryCodec.lead(payload);
+    }
+
+    /** Takes note of a timestamp, such as that of a snapshot which replaces the log. */
+    void observe(long stamp, long now, int protocol) {
+        end = Math.max(end, stamp);
+        newest = Math.max(stamp, newest + leastAdvance(now, protocol));
+        newestAt = now;
+    }
+
+    /**
+     * Returns the next entry's timestamp.
+     *
+     * @param wall the wall clock, nanoseconds since the epoch; 0 if it was not read
+     */
+    long stamp(long wall, long now, int protocol) {
+        long wallStamp = wallStamp(wall, now, protocol);
+        long unslowed = newest + (now - newestAt);
+        long continued =
+                unslowed - wallStamp > MAX_REMOVED_LEAD_NANOS ? unslowed : newest + leastAdvance(now, protocol);
+        return Math.max(end, Math.max(wallStamp, continued));
+    }
+
+    /** Returns the lead of an entry that gets its {@link #stamp} with the same arguments. */
+    long lead(long wall, long now, int protocol) {
+        long next = stamp(wall, now, protocol) - wallStamp(wall, now, protocol);
+        CoverageMark.TIME_LEAD_RECORDED.reachIf(next > 0);
+        return next;
+    }
+
+    private long wallStamp(long wall, long now, int protocol) {
+        long least = Math.max(end, newest + leastAdvance(now, protocol)) - lead;
+        if (wall == 0) {
+            return Math.max(least, newest + (now - newestAt) - lead);
+        }
+        return recordsLead(protocol) && least - wall > MIN_CORRECTION_NANOS ? wall : Math.max(wall, least);
+    }
+
+    private long leastAdvance(long now, int protocol) {
+        long elapsed = now - newestAt;
+        return recordsLead(protocol) ? elapsed - elapsed / SLOWDOWN : elapsed;
+    }
+
+    /** A lead that the log has is kept even if the protocol falls, because the state machine's deadlines rely on it. */
+    private boolean recordsLead(int protocol) {
+        return protocol >= LogEntryCodec.LEAD_PROTOCOL || lead > 0;
+    }
+
+    /** Returns the wall time of the newest entry. */
+    long newestWallStamp() {
+        return end - lead;
+    }
+}

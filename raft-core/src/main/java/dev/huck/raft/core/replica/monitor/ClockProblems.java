@@ -1,0 +1,92 @@
+package dev.huck.raft.core.replica.monitor;
+
+import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.ClusterClock;
+import dev.huck.raft.core.platform.jvm.ProblemSources;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reports a node's clock that the majority contradicts, and replicated time that is ahead of the clocks. Thread-safe. */
+public final class ClockProblems implements ProblemSources.Source {
+    private static final Duration MAX_SKEW = Duration.ofMillis(500);
+    private static final Duration MAX_LEAD = Duration.ofSeconds(2);
+
+    /** A lead of this length stays. Nobody can mend that, so the report ends after as long. */
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final ClusterClock clock;
+    private final LongSupplier nanoTime;
+    private final IntSupplier protocol;
+    private @Nullable Long aheadSince;
+
+    /** @param protocol returns the version of the protocol that the cluster uses */
+    public ClockProblems(ClusterClock clock, LongSupplier nanoTime, IntSupplier protocol) {
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.protocol = protocol;
+    }
+
+    @Override
+    public synchronized List<NodeProblem> find(String self) {
+        List<NodeProblem> problems = new ArrayList<>();
+        Duration skew = Duration.ofNanos(clock.skewNanos());
+        if (skew.abs().compareTo(MAX_SKEW) > 0) {
+            problems.add(new NodeProblem(
+                    NodeProblem.Kind.CLOCK,
+                    self,
+                    "the clock of " + self + " is " + describe(skew.abs())
+                            + (skew.isNegative() ? " behind" : " ahead of")
+                            + " the cluster's time, and is ignored: set it, for example with NTP"));
+        }
+        Duration lead = Duration.ofNanos(clock.leadNanos());
+        if (isReported(lead)) {
+            problems.add(new NodeProblem(
+                    NodeProblem.Kind.TIME_AHEAD,
+                    self,
+                    "replicated time at " + self + " is " + describe(lead) + " ahead of the time of day, because clocks"
+                            + " were set back: " + remedy(lead)));
+        }
+        return problems;
+    }
+
+    private boolean isReported(Duration lead) {
+        long now = nanoTime.getAsLong();
+        if (lead.compareTo(MAX_LEAD) <= 0) {
+            aheadSince = null;
+            return false;
+        }
+        long since = aheadSince == null ? now : aheadSince;
+        aheadSince = since;
+        return lead.compareTo(DAY) <= 0 || now - since < DAY.toNanos() || !isRecorded();
+    }
+
+    private boolean isRecorded() {
+        return protocol.getAsInt() >= LogEntryCodec.LEAD_PROTOCOL;
+    }
+
+    private String remedy(Duration lead) {
+        if (!isRecorded()) {
+            return "absolute expiry times are too early by that much until all nodes are upgraded, and run without"
+                    + " --protocol-max";
+        }
+        return "check that the clocks are right now. Clients' absolute times follow the clocks, and the lead "
+                + (lead.compareTo(DAY) > 0 ? "stays" : "is gone in " + describe(lead.multipliedBy(10)));
+    }
+
+    private static String describe(Duration duration) {
+        if (duration.toDays() >= 2) {
+            return duration.plusHours(12).toDays() + " days";
+        }
+        if (duration.toMinutes() >= 2) {
+            long minutes = duration.plusSeconds(30).toMinutes();
+            return minutes >= 120 ? (minutes + 30) / 60 + " hours" : minutes + " minutes";
+        }
+        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/**
+ * Checks the times of log entries against the hosts' wall clocks. No entry is later or earlier than two of the clocks have been,
+ * and once the faults have ended, new entries have the time of the clocks again. All times are compared as offsets from virtual time.
+ */
+public final class MajorityTimeCheck {
+    private static final long SECOND = 1_000_000_000L;
+
+    /** The hosts' clocks start up to two seconds apart. */
+    private static final long TOLERANCE_NANOS = 3 * SECOND;
+
+    /** How long the nodes may take to compare their clocks again. */
+    private static final long SETTLING_NANOS = 6 * SECOND;
+
+    private final SimWorld world;
+    private final List<SimHost> hosts;
+    private final boolean hasDrift;
+
+    /** The offsets that each host's clock has had. */
+    private final List<LongSummaryStatistics> offsets = new ArrayList<>();
+
+    /** The offsets of clocks that were believed without a second one, by a single voter or beside an earlier release. */
+    private final LongSummaryStatistics unconfirmed = new LongSummaryStatistics();
+
+    private final Map<SimHost, Long> unconfirmedAt = new HashMap<>();
+    private long latest = Long.MIN_VALUE;
+    private long earliest = Long.MAX_VALUE;
+    private long healedAt = Long.MAX_VALUE;
+    private long newestStamp;
+
+    MajorityTimeCheck(SimWorld world, List<SimHost> hosts, boolean hasDrift) {
+        this.world = world;
+        this.hosts = hosts;
+        this.hasDrift = hasDrift;
+    }
+
+    /** Takes note of the hosts' clocks. Call at the start, and after each jump. */
+    public void onClocksSet() {
+        for (int i = 0; i < hosts.size(); i++) {
+            if (offsets.size() == i) {
+                offsets.add(new LongSummaryStatistics());
+            }
+            offsets.get(i).accept(hosts.get(i).wall(0));
+            Long believedAt = unconfirmedAt.get(hosts.get(i));
+            if (believedAt != null && world.now() - believedAt < 3 * SETTLING_NANOS) {
+                unconfirmed.accept(hosts.get(i).wall(0));
+            }
+        }
+        long[] highs = offsets.stream()
+                .mapToLong(LongSummaryStatistics::getMax)
+                .sorted()
+                .toArray();
+        long[] lows = offsets.stream()
+                .mapToLong(LongSummaryStatistics::getMin)
+                .sorted()
+                .toArray();
+        latest = highs[Math.max(0, highs.length - 2)];
+        earliest = lows[Math.min(1, lows.length - 1)];
+    }
+
+    /** Records that a host's clock may be believed now without a second one. */
+    void onUnconfirmed(SimHost host) {
+        unconfirmedAt.put(host, world.now());
+        unconfirmed.accept(host.wall(0));
+    }
+
+    /** Records that all nodes reach each other again, and that no clock will jump any more. */
+    public void onHealed() {
+        healedAt = world.now();
+    }
+
+    /** Records that a member's protocol has no lead, so entries can't follow clocks that were set back. */
+    void onProtocolWithoutLead() {
+        healedAt = healedAt == Long.MAX_VALUE ? healedAt : world.now();
+    }
+
+    void appended(LogEntry entry) {
+        long stamp = LogEntryCodec.stamp(entry.payload());
+        if (stamp <= newestStamp || offsets.isEmpty()) {
+            return; // Only a leader's new entry can have the newest timestamp.
+        }
+        newestStamp = stamp;
+        long now = world.now();
+        // A node without a majority continues by its monotonic clock, which runs up to twice as fast as it should.
+        long tolerance = TOLERANCE_NANOS + (hasDrift ? now : 0);
+        long ahead = stamp - now - Math.max(latest, unconfirmed.getMax());
+        if (ahead > tolerance) {
+            violated("one clock can't advance time", entry, ahead, "later than any two clocks have been");
+        }
+        if (LogEntryCodec.type(entry.payload()) != LogEntryCodec.COMMANDS) {
+            return;
+        }
+        long wall = LogEntryCodec.wallStamp(entry.payload()) - now;
+        long behind = Math.min(earliest, unconfirmed.getMin()) - wall;
+        // Until a restarted node has read another clock, it does not know how long it was down.
+        if (behind > TOLERANCE_NANOS + now) {
+            violated("one clock can't set time back", entry, behind, "earlier than any two clocks have been");
+        }
+        if (now - SETTLING_NANOS > healedAt) {
+            LongSummaryStatistics clocks =
+                    hosts.stream().mapToLong(host -> host.wall(0)).summaryStatistics();
+            long off = Math.max(wall - clocks.getMax(), clocks.getMin() - wall);
+            if (off > tolerance) {
+                violated("wall time follows the clocks", entry, off, "off all clocks, after the faults have ended");
+            }
+        }
+    }
+
+    private void violated(String invariant, LogEntry entry, long nanos, String how) {
+        world.violated(
+                invariant,
+                "entry " + entry.index() + " of term " + entry.term() + " is " + nanos / 1_000_000 + " ms " + how);
+    }
+}
