@@ -54,6 +54,15 @@ public interface NodeDirectory extends AutoCloseable {
     }
 
     /**
+     * Says which part of a folder of backups was opened, if it has several clusters, or several histories of one cluster.
+     *
+     * @return sentences for an operator; usually none
+     */
+    default List<String> notes() {
+        return List.of();
+    }
+
+    /**
      * Reads log entries in order.
      *
      * @param from first index; entries that the log no longer has are skipped

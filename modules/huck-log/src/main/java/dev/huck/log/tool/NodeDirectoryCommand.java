@@ -30,6 +30,7 @@ abstract class NodeDirectoryCommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         try (NodeDirectory directory = NodeDirectory.open(path)) {
+            directory.notes().forEach(note -> spec.commandLine().getErr().println("note: " + note));
             return run(
                     group == null ? directory : directory.group(group),
                     spec.commandLine().getOut());

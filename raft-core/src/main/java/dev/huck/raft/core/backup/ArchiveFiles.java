@@ -2,8 +2,11 @@ package dev.huck.raft.core.backup;
 
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -26,6 +29,23 @@ final class ArchiveFiles {
                 file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
                 FileSystemDisk.ownerOnly(file, "rw-------"));
+    }
+
+    /** Replaces the content of a small file durably. A reader may see a part of it. */
+    static void writeText(Path file, String text) throws IOException {
+        try (FileChannel channel = create(file)) {
+            Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8));
+            channel.force(false);
+        }
+    }
+
+    /** Returns the content of a small file; empty if there is no such file. */
+    static String readText(Path file) throws IOException {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException e) {
+            return "";
+        }
     }
 
     /** Makes the name of a file or folder durable. */

@@ -1,8 +1,15 @@
 package dev.huck.raft.core.backup;
 
+import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,21 +43,46 @@ record ArchiveFolder(
      *
      * @param index the last entry that the backup covers
      */
-    record Backup(Path file, long index) {}
+    record Backup(Path file, long index) {
+        SnapshotInfo readHeader() throws IOException {
+            try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+                return BackupFile.readHeader(open, file.toString());
+            }
+        }
+
+        /** Returns nothing if the header is damaged, or another node has deleted the file. */
+        Optional<SnapshotInfo> readHeaderIfIntact() throws IOException {
+            try {
+                return Optional.of(readHeader());
+            } catch (CorruptSnapshotException | NoSuchFileException e) {
+                return Optional.empty();
+            }
+        }
+
+        /** Verifies the whole file. */
+        boolean isIntact() throws IOException {
+            try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+                BackupFile.check(open, file.toString());
+                return true;
+            } catch (CorruptSnapshotException | NoSuchFileException e) {
+                return false;
+            }
+        }
+    }
 
     /** Returns the folder of a cluster within the folder that {@code --backup-dir} names. */
     static Path of(Path root, long cluster) {
         return root.resolve(String.format(Locale.ROOT, "%016x", cluster));
     }
 
-    static Path backupFile(Path root, long cluster, long index) {
-        return of(root, cluster).resolve(String.format(Locale.ROOT, "%016x-%019d.backup", cluster, index));
+    static Path backupFile(Path folder, long cluster, long index) {
+        return folder.resolve(String.format(Locale.ROOT, "%016x-%019d.backup", cluster, index));
     }
 
     /** Returns the segment that the node with the store id {@code writer} begins at an index. */
-    static ArchiveSegment segment(Path root, long cluster, long first, long writer) {
+    static ArchiveSegment segment(Path folder, long cluster, long first, long writer) {
         String name = String.format(Locale.ROOT, "%016x-%019d-%016x.log", cluster, first, writer);
-        return new ArchiveSegment(of(root, cluster).resolve(name), first, writer);
+        return new ArchiveSegment(folder.resolve(name), first, writer);
     }
 
     /**
@@ -98,32 +131,56 @@ record ArchiveFolder(
     }
 
     /**
-     * Finds the archive that an operator means: the folder itself, or its only cluster's folder.
+     * Finds the archive that an operator means to restore: the folder itself, or the current history of its only cluster.
      *
      * @return empty if the folder has no archive
      * @throws IOException if the folder can't be read, or has archives of several clusters
      */
     static Optional<ArchiveFolder> find(Path path) throws IOException {
-        ArchiveFolder itself = open(path);
-        if (!itself.isEmpty()) {
-            return Optional.of(itself);
-        }
-        List<ArchiveFolder> found = new ArrayList<>();
-        List<String> descriptions = new ArrayList<>();
-        for (Path child : sortedFiles(path)) {
-            if (String.valueOf(child.getFileName()).matches("[0-9a-f]{16}") && Files.isDirectory(child)) {
-                ArchiveFolder archive = open(child);
-                if (!archive.isEmpty()) {
-                    found.add(archive);
-                    descriptions.add(child + " (last file created " + Files.getLastModifiedTime(child) + ")");
-                }
-            }
-        }
+        List<ArchiveFolder> found = findAll(path);
         if (found.size() > 1) {
-            throw new IOException(
-                    path + " has backups of several clusters: name one of " + String.join(", ", descriptions));
+            throw severalClusters(path, found);
         }
         return found.stream().findFirst();
+    }
+
+    /** Returns the folder itself if it is an archive, or else the current history of each cluster within it. */
+    static List<ArchiveFolder> findAll(Path path) throws IOException {
+        ArchiveFolder itself = open(path);
+        if (!itself.isEmpty()) {
+            return List.of(itself);
+        }
+        Map<Path, ArchiveFolder> found = new TreeMap<>();
+        for (Path child : History.folders(path)) {
+            ArchiveFolder archive = open(child);
+            if (archive.isEmpty()) {
+                continue;
+            }
+            History current = History.current(path, archive.cluster());
+            if (current.abandoned().stream().noneMatch(old -> old.folder().equals(child))) {
+                found.put(child, archive);
+            } else if (list(current.folder()).isEmpty()) {
+                throw new IOException("the cluster was rolled back, and its current history " + current.folder()
+                        + " has no backup yet. For the abandoned history, name " + child);
+            }
+        }
+        return List.copyOf(found.values());
+    }
+
+    /** Returns the request to name one of several clusters' folders. */
+    static IOException severalClusters(Path path, List<ArchiveFolder> found) throws IOException {
+        ArchiveFolder current = CurrentClusterFile.choose(path, found).orElse(null);
+        List<String> descriptions = new ArrayList<>();
+        for (ArchiveFolder archive : found) {
+            Backup newest = archive.newestBackup().orElse(null);
+            Optional<SnapshotInfo> header = newest == null ? Optional.empty() : newest.readHeaderIfIntact();
+            descriptions.add(archive.path() + " (" + (archive.equals(current) ? "the current cluster, " : "")
+                    + header.map(info -> "last backup of " + LoggedEntryDecoder.time(info.stamp()))
+                            .orElse("no intact last backup")
+                    + ")");
+        }
+        return new IOException(
+                path + " has backups of several clusters: name one of " + String.join(", ", descriptions));
     }
 
     static List<Path> sortedFiles(Path folder) throws IOException {

@@ -10,7 +10,6 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
-import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -45,7 +44,15 @@ final class ArchiveReplay {
     private long lastIndex;
 
     private int lastCommands = Integer.MAX_VALUE;
-    private long lastStamp;
+
+    /** The wall time of the last command to replay, and how far replicated time was ahead of it. */
+    private long lastTime;
+
+    private long lastLead;
+
+    /** Where a point that is a time lies; null until that is known, and for other points. */
+    private TimeSearch.@Nullable Result search;
+
     private boolean isPointFound;
     private long unflushedBytes;
     private long lastTerm;
@@ -155,30 +162,52 @@ final class ArchiveReplay {
         if (backups.isEmpty()) {
             throw new IOException("it has no full backup, only a log");
         }
+        RestorePoint.Position before = firstExcluded();
         for (int i = backups.size() - 1; i >= 0; i--) {
             ArchiveFolder.Backup backup = backups.get(i);
-            if (point == null
-                    || (point instanceof RestorePoint.Position position && backup.index() < position.index())
-                    || (point instanceof RestorePoint.Time time && stampOf(backup) < nanos(time))) {
+            if ((before == null || backup.index() < before.index())
+                    && (!(point instanceof RestorePoint.Time time)
+                            || backup.index() <= search(time).lastEarlier()
+                            || timeOf(archive, backup) < nanos(time))) {
                 return backup;
             }
         }
         throw outOfRange("is not after the oldest backup");
     }
 
+    /** Returns the first archived command that the point excludes; null for none. */
+    RestorePoint.@Nullable Position firstExcluded() throws IOException {
+        return point instanceof RestorePoint.Time time ? search(time).before() : (RestorePoint.Position) point;
+    }
+
+    private TimeSearch.Result search(RestorePoint.Time time) throws IOException {
+        if (search == null) {
+            search = TimeSearch.find(archive, nanos(time));
+        }
+        return search;
+    }
+
     /** Whether an archive has a full backup from a time or later. */
     static boolean hasBackupFrom(ArchiveFolder archive, RestorePoint.Time time) throws IOException {
         ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
-        return newest != null && stampOf(newest) >= nanos(time);
+        return newest != null && timeOf(archive, newest) >= nanos(time);
     }
 
-    static long stampOf(ArchiveFolder.Backup backup) throws IOException {
-        return header(backup).stamp();
+    /** Returns the wall time of a backup's last entry. */
+    static long timeOf(ArchiveFolder archive, ArchiveFolder.Backup backup) throws IOException {
+        return header(backup).stamp() - leadAt(archive, backup.index());
+    }
+
+    /** A backup has only its replicated time, so its lead is taken from the log. */
+    private static long leadAt(ArchiveFolder archive, long index) throws IOException {
+        LogEntry entry = ArchiveRun.readOne(archive, index);
+        entry = entry == null ? ArchiveRun.readOne(archive, index + 1) : entry;
+        return entry == null ? 0 : LogEntryCodec.lead(entry.payload());
     }
 
     private static SnapshotInfo header(ArchiveFolder.Backup backup) throws IOException {
-        try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
-            return BackupFile.readHeader(file, backup.file().toString());
+        try {
+            return backup.readHeader();
         } catch (CorruptSnapshotException e) {
             throw damaged(e);
         }
@@ -227,23 +256,38 @@ final class ArchiveReplay {
     private ArchiveEnd findEnd(SnapshotInfo base) throws IOException {
         lastIndex = base.position().index();
         lastTerm = base.position().term();
-        lastStamp = base.stamp();
+        lastLead = leadAt(archive, lastIndex);
+        lastTime = base.stamp() - lastLead;
+        RestorePoint.Position before = firstExcluded();
         isPointFound = isAtPosition();
         String loss = null;
         if (!isPointFound) {
-            ArchiveRun run = ArchiveRun.read(archive, lastIndex + 1, this::advance);
+            ArchiveRun run = ArchiveRun.read(archive, lastIndex + 1, entry -> advance(entry, before));
             damages = run.damages();
             loss = run.isBroken() ? run.describeBreak() : describeMissingEnd();
         }
-        long completeUntil = lastStamp + 1;
-        for (ArchiveProgress progress : archive.ownProgress()) {
-            if (loss == null && !isPointFound && progress.confirmed().index() <= lastIndex) {
-                completeUntil = Math.max(completeUntil, progress.confirmed().nanos());
-            }
+        ConfirmedTime confirmed = ConfirmedTime.of(archive);
+        long completeUntil = lastTime + 1;
+        if (loss == null && !isPointFound && confirmed.index() <= lastIndex) {
+            completeUntil = Math.max(completeUntil, confirmed.nanos());
         }
-        if (point instanceof RestorePoint.Time time && (isPointFound || completeUntil >= nanos(time))) {
-            isPointFound = true;
+        String doubt = null;
+        if (point instanceof RestorePoint.Time time && isPointFound) {
             completeUntil = nanos(time);
+            lastLead = search(time).lead();
+            doubt = confirmed.logAhead() == 0 ? null : ArchiveEnd.describeAhead(confirmed.logAhead());
+        } else if (confirmed.logAhead() > 0) {
+            long believed = loss == null && !isPointFound ? confirmed.nanos() : completeUntil - confirmed.logAhead();
+            lastLead += completeUntil - believed;
+            completeUntil = believed;
+        }
+        if (point instanceof RestorePoint.Time time) {
+            isPointFound |= completeUntil >= nanos(time);
+            completeUntil = Math.min(completeUntil, nanos(time));
+            if (search(time).stepBackIndex() > 0) {
+                doubt = "its clock was set back at entry " + search(time).stepBackIndex()
+                        + ", so that this time occurs more than once";
+            }
         }
         ArchiveEnd end = new ArchiveEnd(
                 lastCommands == Integer.MAX_VALUE
@@ -252,7 +296,10 @@ final class ArchiveReplay {
                 completeUntil,
                 isPointFound,
                 !archive.ownProgress().isEmpty(),
-                isPointFound ? null : loss);
+                isPointFound ? null : loss,
+                lastLead,
+                confirmed,
+                doubt);
         if (point instanceof RestorePoint.Position) {
             requireWhole(end);
         }
@@ -270,25 +317,23 @@ final class ArchiveReplay {
         return new RestorePoint.Position(lastIndex + 1, 0).equals(point);
     }
 
-    private boolean advance(LogEntry entry) throws IOException {
+    private boolean advance(LogEntry entry, RestorePoint.@Nullable Position excluded) throws IOException {
         byte[] payload = entry.payload();
-        long stamp = LogEntryCodec.stamp(payload);
-        long commands = LogEntryCodec.stampEnd(payload) - stamp;
-        long before = commands;
-        if (point instanceof RestorePoint.Time time) {
-            before = Math.max(0, Math.min(commands, nanos(time) - stamp));
-        } else if (point instanceof RestorePoint.Position position && position.index() == entry.index()) {
-            before = position.ordinal();
-            if (before >= commands) {
-                throw new IOException("there is no command " + point + ", as the entry has " + commands
-                        + ": take the position from huck-log commands");
-            }
+        long commands = LogEntryCodec.stampEnd(payload) - LogEntryCodec.stamp(payload);
+        long before = excluded != null && excluded.index() == entry.index() ? excluded.ordinal() : -1;
+        if (before >= commands) {
+            throw new IOException("there is no command " + point + ", as the entry has " + commands
+                    + ": take the position from huck-log commands");
         }
+        before = before < 0 ? commands : before;
         if (before > 0) {
             lastIndex = entry.index();
             lastTerm = entry.term();
             lastCommands = before < commands ? (int) before : Integer.MAX_VALUE;
-            lastStamp = Math.max(lastStamp, stamp + before - 1);
+            if (LogEntryCodec.stamp(payload) != 0) { // Ratis's own entries have no time.
+                lastTime = LogEntryCodec.wallStamp(payload) + before - 1;
+                lastLead = LogEntryCodec.lead(payload);
+            }
         }
         isPointFound = before < commands || isAtPosition();
         return !isPointFound;
@@ -297,13 +342,15 @@ final class ArchiveReplay {
     private IOException outOfRange(String why) throws IOException {
         ArchiveFolder.Backup oldest = archive.backups().get(0);
         ArchiveFolder.Backup newest = archive.newestBackup().orElseThrow();
-        long[] end = {stampOf(newest)};
+        long[] end = {timeOf(archive, newest)};
         ArchiveRun run = ArchiveRun.read(archive, newest.index() + 1, entry -> {
-            end[0] = Math.max(end[0], LogEntryCodec.stampEnd(entry.payload()) - 1);
+            if (LogEntryCodec.stamp(entry.payload()) != 0) {
+                end[0] = LogEntryCodec.stampEnd(entry.payload()) - 1 - LogEntryCodec.lead(entry.payload());
+            }
             return true;
         });
         return new OutOfRange(point + " " + why + ". The archive reaches from entry " + oldest.index() + " at "
-                + LoggedEntryDecoder.time(stampOf(oldest)) + " to entry " + (run.next() - 1) + " at "
+                + LoggedEntryDecoder.time(timeOf(archive, oldest)) + " to entry " + (run.next() - 1) + " at "
                 + LoggedEntryDecoder.time(end[0]));
     }
 

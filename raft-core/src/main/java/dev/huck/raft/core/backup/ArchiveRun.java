@@ -1,11 +1,13 @@
 package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.spi.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of reading consecutive entries from an archive, each from the segments of any node that has it.
@@ -47,6 +49,21 @@ record ArchiveRun(long next, long resumesAt, boolean isBroken, List<DirectoryDam
             isAtDamage = isAtDamage || segment.hasHeaderFrom(filter.next());
         }
         return new ArchiveRun(filter.next(), 0, isAtDamage, damages);
+    }
+
+    /** Reads all entries that exist from an index on, until the visitor stops. */
+    static void readAcrossGaps(ArchiveFolder archive, long from, ArchiveSegment.EntryVisitor visitor)
+            throws IOException {
+        for (long next = from; next > 0; ) {
+            next = read(archive, next, visitor).resumesAt();
+        }
+    }
+
+    /** Returns null if no node has an intact copy of the entry. */
+    static @Nullable LogEntry readOne(ArchiveFolder archive, long index) throws IOException {
+        List<LogEntry> found = new ArrayList<>();
+        read(archive, index, entry -> !found.add(entry));
+        return found.isEmpty() ? null : found.get(0);
     }
 
     /** Describes why a {@linkplain #isBroken broken} run has ended. */

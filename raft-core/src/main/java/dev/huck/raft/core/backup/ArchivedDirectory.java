@@ -9,6 +9,7 @@ import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.DirectoryUpdater;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the directory of groups from the default group's archive. That needs no state machine. */
@@ -20,20 +21,23 @@ final class ArchivedDirectory {
         if (home.backups().isEmpty()) {
             return GroupDirectory.EMPTY;
         }
-        long end = before == null ? Long.MAX_VALUE : ArchiveReplay.nanos(before);
-        ArchiveFolder.Backup base = new ArchiveReplay(home, before).chooseBackup();
+        ArchiveReplay replay = new ArchiveReplay(home, before);
+        ArchiveFolder.Backup base = replay.chooseBackup();
+        RestorePoint.Position end =
+                Objects.requireNonNullElse(replay.firstExcluded(), new RestorePoint.Position(Long.MAX_VALUE, 0));
         GroupDirectory[] directory = {new BackupSource(base.file()).groups()};
         ArchiveRun.read(home, base.index() + 1, entry -> {
-            long stamp = LogEntryCodec.stamp(entry.payload());
             if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.COMMANDS) {
                 EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
-                for (; stamp < end && calls.next(); stamp++) {
+                for (int ordinal = 0;
+                        (entry.index() < end.index() || ordinal < end.ordinal()) && calls.next();
+                        ordinal++) {
                     if (calls.isEngineCommand() && DirectoryCommands.includes(calls.command())) {
                         directory[0] = apply(directory[0], calls.command());
                     }
                 }
             }
-            return stamp < end;
+            return entry.index() < end.index();
         });
         return directory[0];
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens backups for the offline tools, with all their groups. */
@@ -39,9 +40,22 @@ public final class BackupFolders {
         if (new BackupSet(folder).exists()) {
             return open(new BackupSet(folder));
         }
-        ArchiveFolder archive =
-                Files.isDirectory(folder) ? ArchiveFolder.find(folder).orElse(null) : null;
-        return archive == null ? null : open(archive);
+        List<ArchiveFolder> clusters = Files.isDirectory(folder) ? ArchiveFolder.findAll(folder) : List.of();
+        if (clusters.size() <= 1) {
+            return clusters.isEmpty() ? null : open(clusters.get(0), List.of());
+        }
+        ArchiveFolder current = CurrentClusterFile.choose(folder, clusters).orElse(null);
+        if (current == null) {
+            throw ArchiveFolder.severalClusters(folder, clusters);
+        }
+        List<Path> others = clusters.stream()
+                .filter(each -> !each.equals(current))
+                .map(ArchiveFolder::path)
+                .toList();
+        return open(
+                current,
+                List.of(current.path() + " is the current cluster's folder. For another cluster, name one of "
+                        + others));
     }
 
     private static NodeDirectory open(BackupSet set) throws IOException {
@@ -61,7 +75,7 @@ public final class BackupFolders {
         return new GroupedDirectory(new OfflineBackupInspector(home), groups, () -> missing);
     }
 
-    private static NodeDirectory open(ArchiveFolder home) throws IOException {
+    private static NodeDirectory open(ArchiveFolder home, List<String> choice) throws IOException {
         List<GroupArchive> all = GroupArchive.all(home.path());
         SortedMap<String, Supplier<NodeDirectory>> groups = new TreeMap<>();
         for (GroupArchive group : all) {
@@ -77,7 +91,10 @@ public final class BackupFolders {
             }
         }
         ArchiveSummary summary = new ArchiveSummary(home);
-        return new GroupedDirectory(new OfflineArchiveInspector(home), groups, summary::missing, summary::coverage);
+        List<String> notes =
+                Stream.concat(choice.stream(), History.describe(home).stream()).toList();
+        return new GroupedDirectory(
+                new OfflineArchiveInspector(home), groups, summary::missing, summary::coverage, notes);
     }
 
     /** What a restore of all groups to the end would find. Computed once, when it is first needed. */

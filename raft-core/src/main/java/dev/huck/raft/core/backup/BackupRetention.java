@@ -1,35 +1,49 @@
 package dev.huck.raft.core.backup;
 
-import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
-import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
-import dev.huck.raft.core.platform.storage.BackupFile;
-import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
-/** Deletes the files that are not needed to restore any moment since a given time. */
+/**
+ * Deletes the files of one group that are not needed to restore any moment within the retention period. Ages come from the replicated
+ * times in the backups, and never from a wall clock or a file's time. For one thread.
+ */
 final class BackupRetention {
+    /** This many intact backups, and the log after the first of them, stay whatever their age. */
+    static final int MIN_BACKUPS = 3;
+
     private static final Pattern TEMPORARY = Pattern.compile("backup-[0-9a-f]{16}\\.tmp");
+    private static final long TEMPORARY_LIFETIME_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** The empty file that marks a group's archive as having no writer. */
-    private static final String ENDED = "ended";
+    /** Backups are looked for once a second and take time, which matters for very short intervals. */
+    private static final long PERIOD_SLACK_SECONDS = 2;
 
-    /** No node writes to a file that is unchanged for this long, even if the clocks differ by hours. */
-    private static final Duration ABANDONED_AFTER = LogArchiver.MAX_SEGMENT_AGE.multipliedBy(24);
+    private final Duration interval;
+    private final Duration retention;
+    private final LongSupplier nanoTime;
 
-    private BackupRetention() {}
+    /** The monotonic time at which each temporary file was first seen with its size. */
+    private final Map<TemporaryFile, Long> temporaries = new HashMap<>();
+
+    private record TemporaryFile(Path file, long size) {}
+
+    BackupRetention(Duration interval, Duration retention, LongSupplier nanoTime) {
+        this.interval = interval;
+        this.retention = retention;
+        this.nanoTime = nanoTime;
+    }
 
     /** Returns the file to which the node with a store id copies a backup before the backup gets its name. */
     static Path temporaryFile(Path folder, long writer) {
@@ -39,100 +53,87 @@ final class BackupRetention {
     /**
      * Keeps the last backup from before the retention period, all later backups, and the log after the first of them.
      *
-     * @param verifiedIndex the index of a backup that was just verified, which is kept in any case
+     * @param verifiedIndex the index of a backup that was just verified; 0 for none
+     * @param newestAge the least time that has passed since the newest backup
      */
-    static void apply(ArchiveFolder archive, long verifiedIndex, Instant now, Duration retention) throws IOException {
-        long oldestKept =
-                archive.backups().isEmpty() ? 0 : archive.backups().get(0).index();
-        for (ArchiveFolder.Backup backup : archive.backups()) {
-            if (backup.index() > verifiedIndex || !isOlder(backup.file(), now.minus(retention))) {
-                break;
-            }
-            oldestKept = backup.index();
+    void apply(ArchiveFolder archive, long verifiedIndex, Duration newestAge) throws IOException {
+        deleteAbandonedTemporaries(archive.path());
+        List<ArchiveFolder.Backup> backups = archive.backups();
+        if (backups.size() < MIN_BACKUPS) {
+            return;
         }
-        for (ArchiveFolder.Backup backup : archive.backups()) {
-            if (backup.index() < oldestKept) {
-                Files.deleteIfExists(backup.file());
-            }
+        int first = firstNeeded(backups, newestAge);
+        int intact = 0;
+        for (int i = backups.size() - 1; first > 0 && intact < MIN_BACKUPS; i--) {
+            first = Math.min(first, i);
+            intact += backups.get(i).index() == verifiedIndex || backups.get(i).isIntact() ? 1 : 0;
         }
-        Instant abandoned = now.minus(ABANDONED_AFTER);
-        // No segment is appended to for longer than the retention period. Each move of a replica leaves a last segment.
-        Instant ended = Collections.max(List.of(abandoned, now.minus(retention.multipliedBy(2))));
-        Map<Long, ArchiveSegment> needed = archive.lastSegmentsFrom(oldestKept + 1);
+        for (ArchiveFolder.Backup backup : backups.subList(0, first)) {
+            Files.deleteIfExists(backup.file());
+        }
+        long oldestKept = backups.get(first).index();
+        Map<Long, ArchiveSegment> last = archive.lastSegmentsFrom(oldestKept + 1);
         for (ArchiveSegment segment : archive.segments()) {
+            // A writer whose log ends several backups ago has gone. If it returns, it begins another segment.
             if (segment.first() <= oldestKept
-                    && (!segment.equals(needed.get(segment.writer()))
-                            || (isOlder(segment.file(), ended) && endsBy(segment, oldestKept)))) {
+                    && (!segment.equals(last.get(segment.writer())) || endsBy(segment, oldestKept))) {
                 segment.delete();
-            }
-        }
-        for (Path file : ArchiveFolder.sortedFiles(archive.path())) {
-            if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches() && isOlder(file, abandoned)) {
-                Files.deleteIfExists(file);
             }
         }
     }
 
     /**
-     * Deletes the archives of dropped groups, and those from before a forced configuration, once a retention period has passed since
-     * a node first noticed them. A listed group without a writer here has moved or is lost, and keeps its newest backup.
-     *
-     * @param home the default group's folder
+     * Returns the position in the list of the last backup from before the retention period, or else 0. A step of more than two
+     * intervals between backups is a pause or a jump of all clocks. The newest such step does not count, and the others count as one
+     * interval, so that a jump expires nothing, and a group that is seldom written to does not keep backups without end.
      */
-    static void applyToFormerGroups(Path home, GroupDirectory directory, Instant now, Duration retention)
-            throws IOException {
-        for (GroupArchive archive : GroupArchive.all(home)) {
-            Path ended = archive.path().resolve(ENDED);
-            try {
-                if (archive.isCurrent(directory)) {
-                    Files.deleteIfExists(ended);
-                } else if (archive.isListed(directory)) {
-                    Files.deleteIfExists(ended);
-                    applyAfterFailure(ArchiveFolder.list(archive.path()), now, retention);
-                } else if (Files.notExists(ended)) {
-                    ArchiveFiles.create(ended).close();
-                } else if (Files.getLastModifiedTime(ended).toInstant().isBefore(now.minus(retention))) {
-                    FileSystemDisk.deleteAll(archive.path());
-                    Files.deleteIfExists(archive.root());
-                }
-            } catch (NoSuchFileException | DirectoryNotEmptyException e) {
-                // Another node is at work in the same folder, or the group has a later archive.
-            }
-        }
-    }
-
-    /** Frees space when no backup can be written. The newest intact backup takes the place of a new one. */
-    static void applyAfterFailure(ArchiveFolder archive, Instant now, Duration retention) throws IOException {
-        List<ArchiveFolder.Backup> backups = archive.backups();
-        if (backups.size() < 2 || !isOlder(backups.get(1).file(), now.minus(retention))) {
-            return;
-        }
+    private int firstNeeded(List<ArchiveFolder.Backup> backups, Duration newestAge) throws IOException {
+        Duration age = newestAge;
+        Duration longStep = Duration.ZERO;
+        SnapshotInfo later = null;
         for (int i = backups.size() - 1; i > 0; i--) {
-            if (isIntact(backups.get(i).file())) {
-                apply(archive, backups.get(i).index(), now, retention);
-                return;
+            SnapshotInfo header = backups.get(i).readHeaderIfIntact().orElse(null);
+            if (header == null) {
+                continue;
             }
+            Duration step = Duration.ofNanos(later == null ? 0 : Math.max(0, later.stamp() - header.stamp()));
+            if (step.compareTo(interval.multipliedBy(2).plusSeconds(PERIOD_SLACK_SECONDS)) > 0) {
+                step = longStep;
+                longStep = interval;
+            }
+            age = age.plus(step);
+            if (age.compareTo(retention) > 0) {
+                return i;
+            }
+            later = header;
         }
-    }
-
-    private static boolean isIntact(Path backup) throws IOException {
-        try (Disk.File file = ReadOnlyDisk.openFile(backup)) {
-            BackupFile.check(file, backup.toString());
-            return true;
-        } catch (CorruptSnapshotException e) {
-            return false;
-        }
+        return 0;
     }
 
     private static boolean endsBy(ArchiveSegment segment, long index) throws IOException {
-        return !segment.read(index + 1, entry -> false).isStopped();
+        try {
+            return !segment.read(index + 1, entry -> false).isStopped();
+        } catch (NoSuchFileException deletedByAnotherNode) {
+            return true;
+        }
     }
 
-    private static boolean isOlder(Path file, Instant time) throws IOException {
-        try {
-            return Files.getLastModifiedTime(file).toInstant().isBefore(time);
-        } catch (NoSuchFileException e) {
-            return true; // Another node has just deleted the file.
+    private void deleteAbandonedTemporaries(Path folder) throws IOException {
+        Set<TemporaryFile> present = new HashSet<>();
+        long now = nanoTime.getAsLong();
+        for (Path file : ArchiveFolder.sortedFiles(folder)) {
+            try {
+                if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches()) {
+                    TemporaryFile seen = new TemporaryFile(file, Files.size(file));
+                    present.add(seen);
+                    if (now - temporaries.computeIfAbsent(seen, any -> now) > TEMPORARY_LIFETIME_NANOS) {
+                        Files.delete(file);
+                    }
+                }
+            } catch (NoSuchFileException e) {
+                // Its writer has just finished.
+            }
         }
+        temporaries.keySet().removeIf(seen -> seen.file().startsWith(folder) && !present.contains(seen));
     }
 }

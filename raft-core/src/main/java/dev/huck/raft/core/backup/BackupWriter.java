@@ -9,7 +9,6 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
-import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
@@ -20,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,28 +47,51 @@ final class BackupWriter {
     /** Followers wait longer by this part of the interval, so that a shared folder usually gets one backup. */
     private static final int FOLLOWER_DELAY_DIVISOR = 4;
 
-    private final Path root;
+    private final Path folder;
     private final long cluster;
     private final Options options;
     private final ClusterAdmin admin;
     private final SnapshotStore snapshots;
     private final BooleanSupplier isStopped;
+    private final BackupRetention retention;
 
+    private long firstIndex;
     private long checkedDiscontinuities;
     /** A version of the state machine's commands that the newest backup is known to have. */
     private int backedUpVersion;
 
     private @Nullable CompletableFuture<Long> pendingSnapshot;
-    private volatile @Nullable Instant newestTime;
+    private volatile @Nullable SeenBackup newestSeen;
+
+    /** The age of the backup that was there at the start, as far as the log shows it. */
+    private volatile Duration initialAge = Duration.ZERO;
+
+    private boolean hasListed;
+
+    /** The replicated time of the newest backup while that is the one that was there at the start; otherwise null. */
+    private @Nullable Long initialStamp;
+
+    /**
+     * The newest backup in the folder.
+     *
+     * @param version changes when an idle group's backup is written again; it is never read as a time
+     * @param since the monotonic time at which this node first saw that version
+     */
+    private record SeenBackup(long index, FileTime version, long since) {
+        Duration age() {
+            return Duration.ofNanos(System.nanoTime() - since);
+        }
+    }
 
     BackupWriter(
-            Path root,
+            Path folder,
             long cluster,
             Options options,
             ClusterAdmin admin,
             SnapshotStore snapshots,
             BooleanSupplier isStopped) {
-        this.root = root;
+        this.folder = folder;
+        this.retention = new BackupRetention(options.backupInterval(), options.backupRetention(), System::nanoTime);
         this.cluster = cluster;
         this.options = options;
         this.admin = admin;
@@ -75,9 +99,42 @@ final class BackupWriter {
         this.isStopped = isStopped;
     }
 
-    /** Returns the age of the newest backup that was last seen in the folder. Thread-safe. */
+    /** Returns the age of the newest backup that was last seen in the folder. No wall clock is involved. Thread-safe. */
     Optional<Duration> age() {
-        return Optional.ofNullable(newestTime).map(time -> Duration.between(time, Instant.now()));
+        return Optional.ofNullable(newestSeen).map(seen -> Collections.max(List.of(seen.age(), initialAge)));
+    }
+
+    private void see(ArchiveFolder.@Nullable Backup newest) throws IOException {
+        SeenBackup old = newestSeen;
+        SeenBackup seen = newest == null
+                ? null
+                : new SeenBackup(newest.index(), Files.getLastModifiedTime(newest.file()), System.nanoTime());
+        if (seen == null
+                || old == null
+                || old.index() != seen.index()
+                || !old.version().equals(seen.version())) {
+            initialStamp = newest == null || hasListed
+                    ? null
+                    : newest.readHeaderIfIntact().map(SnapshotInfo::stamp).orElse(0L);
+            initialAge = Duration.ZERO;
+            newestSeen = seen;
+        }
+        hasListed = true;
+    }
+
+    /**
+     * Ages the backup that was there at the start by the entries after it, so that frequent restarts do not postpone the next one. That
+     * can make a backup due, but not overdue, because the group may have been idle.
+     */
+    void onLogTime(long stamp) {
+        if (initialStamp != null) {
+            initialAge = Duration.ofNanos(Math.max(
+                    0, Math.min(stamp - initialStamp, followerInterval().toNanos())));
+        }
+    }
+
+    private Duration followerInterval() {
+        return options.backupInterval().plus(options.backupInterval().dividedBy(FOLLOWER_DELAY_DIVISOR));
     }
 
     /** Whether a backup may be due, judging by what was last seen in the folder. */
@@ -93,38 +150,34 @@ final class BackupWriter {
     private boolean hasOlderVersion(ArchiveFolder.Backup backup, NodeStatus status) throws IOException {
         ConfigurationInfo current = status.configuration();
         if (current.machine() > backedUpVersion) {
-            try (Disk.File file = ReadOnlyDisk.openFile(backup.file())) {
-                backedUpVersion = BackupFile.readHeader(file, backup.file().toString())
-                        .configuration()
-                        .machine();
-            } catch (CorruptSnapshotException | NoSuchFileException e) {
+            SnapshotInfo header = backup.readHeaderIfIntact().orElse(null);
+            if (header == null) {
                 return false;
             }
+            backedUpVersion = header.configuration().machine();
         }
         return current.machine() > backedUpVersion && status.appliedIndex() >= current.index();
     }
 
     private boolean isTooOld(NodeStatus status) {
-        Duration interval = options.backupInterval();
-        Duration maxAge =
-                status.role() == Role.LEADER ? interval : interval.plus(interval.dividedBy(FOLLOWER_DELAY_DIVISOR));
-        return age().map(age -> age.abs().compareTo(maxAge) >= 0).orElse(true);
+        Duration maxAge = status.role() == Role.LEADER ? options.backupInterval() : followerInterval();
+        return age().map(age -> age.compareTo(maxAge) >= 0).orElse(true);
     }
 
-    /** Writes a backup if one is due; {@code discontinuities} is that of the {@link LogArchiver}. */
-    void writeIfDue(long discontinuities) throws IOException {
+    /** Writes a backup if one is due. The arguments are those of the {@link LogArchiver}. */
+    void writeIfDue(long discontinuities, long archivedIndex) throws IOException {
         CompletableFuture<Long> requested = pendingSnapshot;
         if (requested != null && !requested.isDone()) {
             return;
         }
         pendingSnapshot = null;
-        ArchiveFolder archive = ArchiveFolder.list(ArchiveFolder.of(root, cluster));
+        ArchiveFolder archive = ArchiveFolder.list(folder);
         ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
-        newestTime =
-                newest == null ? null : Files.getLastModifiedTime(newest.file()).toInstant();
+        see(newest);
         NodeStatus status = admin.status();
         // A node that is cut off would make old data look like a new backup.
-        if (status.leader().isEmpty() || status.appliedIndex() < Math.max(1, newest == null ? 0 : newest.index())) {
+        if (status.leader().isEmpty()
+                || status.appliedIndex() < Math.max(1, newest == null ? firstIndex(archivedIndex) : newest.index())) {
             return;
         }
         long mustCover = 0;
@@ -140,6 +193,12 @@ final class BackupWriter {
         if (canCover && pendingSnapshot == null) {
             checkedDiscontinuities = discontinuities;
         }
+    }
+
+    /** The first backup covers what was archived when it became due, because a new history lacks those entries. */
+    private long firstIndex(long archivedIndex) {
+        firstIndex = firstIndex == 0 ? archivedIndex : firstIndex;
+        return firstIndex;
     }
 
     /** Returns the last index after a backup that the archive lacks; 0 if the archive has no gap there. */
@@ -161,7 +220,8 @@ final class BackupWriter {
             write(writer, mustCover, requested);
         } catch (IOException e) {
             try {
-                BackupRetention.applyAfterFailure(archive, Instant.now(), options.backupRetention());
+                SeenBackup seen = newestSeen;
+                retention.apply(archive, 0, seen == null ? Duration.ZERO : seen.age());
             } catch (IOException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }
@@ -170,7 +230,6 @@ final class BackupWriter {
     }
 
     private void write(long writer, long mustCover, @Nullable CompletableFuture<Long> requested) throws IOException {
-        Path folder = ArchiveFolder.of(root, cluster);
         Path temporary = BackupRetention.temporaryFile(folder, writer);
         if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
             throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
@@ -193,15 +252,21 @@ final class BackupWriter {
             try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
                 BackupFile.check(copy, temporary.toString());
             }
-            Path file = ArchiveFolder.backupFile(root, cluster, index);
+            Path file = ArchiveFolder.backupFile(folder, cluster, index);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             ArchiveFiles.syncParent(file);
             LOG.info("wrote the backup {}", file);
         } finally {
             Files.deleteIfExists(temporary);
         }
-        newestTime = Instant.now();
-        BackupRetention.apply(ArchiveFolder.list(folder), index, Instant.now(), options.backupRetention());
+        ArchiveFolder archive = ArchiveFolder.list(folder);
+        // A file server's times may be too coarse to tell this version from the last.
+        ArchiveFolder.Backup newest =
+                archive.newestBackup().orElseThrow(() -> new NoSuchFileException(folder.toString()));
+        newestSeen = new SeenBackup(newest.index(), Files.getLastModifiedTime(newest.file()), System.nanoTime());
+        initialStamp = null;
+        initialAge = Duration.ZERO;
+        retention.apply(archive, index, Duration.ZERO);
     }
 
     /** Returns null if the snapshot is left for a later call. */

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -82,13 +81,14 @@ public final class GroupBackupFinder {
         if (set.exists()) {
             directory = new BackupSource(set.fileOf(Groups.DEFAULT)).groups();
         } else {
-            Path own = ArchiveFolder.of(path, cluster);
+            Path own = History.current(path, cluster).folder();
             ArchiveFolder home = ArchiveFolder.find(Files.isDirectory(own) ? own : path)
                     .orElseThrow(() -> new IOException("it is not a folder of backups"));
             if (GroupArchive.hasReplicas(home.path())) {
                 return findInOwnArchive(home.path().toAbsolutePath().normalize(), point);
             }
             folder = home.path();
+            History.describe(home).ifPresent(LOG::warn);
             try {
                 directory = ArchivedDirectory.read(home, point instanceof RestorePoint.Time time ? time : null);
             } catch (ArchiveReplay.OutOfRange e) {
@@ -147,9 +147,9 @@ public final class GroupBackupFinder {
      */
     private static RestorePoint.Position endOfLostGroup(
             Path path, @Nullable GroupArchive archive, @Nullable RestorePoint point) throws IOException {
-        ArchiveEnd end;
+        ArchiveEnd end = archive != null && point instanceof RestorePoint.Time time ? endOfShard(archive, time) : null;
         try {
-            end = new ArchiveReplay(ArchiveFolder.open(path), point).findEnd();
+            end = end != null ? end : new ArchiveReplay(ArchiveFolder.open(path), point).findEnd();
         } catch (ArchiveReplay.OutOfRange e) {
             throw e.forOneGroup();
         }
@@ -157,10 +157,12 @@ public final class GroupBackupFinder {
                 && (archive == null || Files.notExists(RestorePlan.partialFile(archive.home(), archive.name())))) {
             throw new IOException(end.loss() + ". Add the files of another node, or add BEFORE " + end.time());
         }
-        if (archive != null && point instanceof RestorePoint.Time time) {
-            end = Objects.requireNonNullElse(endOfShard(archive, time), end);
+        String doubt = end.doubt();
+        if (doubt == null) {
+            LOG.info("the data from {} has every write that was acknowledged before {}", path, end.time());
+        } else {
+            LOG.warn("the data from {} {}", path, ArchiveEnd.describeDoubt(doubt));
         }
-        LOG.info("the data from {} has every write that was acknowledged before {}", path, end.time());
         return end.position();
     }
 

@@ -1,8 +1,10 @@
 package dev.huck.raft.core.backup;
 
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
@@ -39,8 +41,15 @@ final class GroupBackups implements Backups {
     private final SnapshotStore snapshots;
     private final ArchiveQueue queue;
     private final CommitConfirmer confirmer;
-    private final long startedAt = System.nanoTime();
+
+    /** When the group began to wait for the first backup of its history. */
+    private volatile long startedAt = System.nanoTime();
+
     private volatile @Nullable LogArchiver archiver;
+
+    /** The archiver, once the group may add backups to its folder. */
+    private volatile @Nullable LogArchiver checkedArchiver;
+
     private volatile @Nullable BackupWriter writer;
     private volatile @Nullable String archiveFailure;
     private volatile @Nullable String backupFailure;
@@ -109,15 +118,25 @@ final class GroupBackups implements Backups {
         return archiveFailure != null;
     }
 
+    /** Returns the group's cluster id once its log is known to continue its archive; otherwise 0. For the archiving thread. */
+    long checkedCluster() {
+        LogArchiver log = archiver;
+        return log != null && log.continuesArchive() ? cluster : 0;
+    }
+
     /** Archives the queued entries, and notes the progress. */
-    void archive(long homeCluster, ProgressFile progress) {
+    void archive(CurrentHistory history) {
         try {
             NodeStatus status = admin.status();
             if (status.clusterId() != 0) {
                 cluster = status.clusterId();
             }
             if (cluster != 0) {
-                archive(homeCluster, status, progress);
+                node.requireRoot();
+                if (replica == null) {
+                    history.refresh();
+                }
+                archiveOrBeginHistory(history, status);
             }
             archiveFailure = null;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -125,33 +144,59 @@ final class GroupBackups implements Backups {
         }
     }
 
-    private void archive(long homeCluster, NodeStatus status, ProgressFile progress) throws IOException {
-        GroupArchive group = replica == null
-                ? null
-                : new GroupArchive(
-                        ArchiveFolder.of(node.root(), homeCluster), replica.group(), replica.groupId(), cluster);
-        Path root = group == null ? node.root() : group.root();
+    private void archiveOrBeginHistory(CurrentHistory history, NodeStatus status) throws IOException {
+        try {
+            archive(history, status);
+        } catch (HistoryCheck.Diverged e) {
+            // Without a leader, it may be this node that has the abandoned history.
+            if (status.leader().isEmpty()) {
+                throw e;
+            }
+            history.beginNext(
+                    "the group '" + (replica == null ? Groups.DEFAULT : replica.group()) + "': " + e.getMessage());
+            archive(history, status);
+            node.wake();
+        }
+    }
+
+    private void archive(CurrentHistory history, NodeStatus status) throws IOException {
+        Path home = history.get().folder();
+        GroupArchive group =
+                replica == null ? null : new GroupArchive(home, replica.group(), replica.groupId(), cluster);
+        Path folder = group == null ? home : group.path();
         LogArchiver log = archiver;
-        if (log == null) {
+        if (log != null && !log.folder().equals(folder) && status.leader().isEmpty() && !isStopped) {
+            return;
+        }
+        ArchiveFiles.createFolders(folder);
+        if (log == null || !log.folder().equals(folder)) {
             Duration segmentAge = Collections.min(
                     List.of(node.options().backupInterval(), node.options().backupRetention()));
-            log = new LogArchiver(root, cluster, status.storeId(), segmentAge, queue);
+            log = log == null
+                    ? new LogArchiver(folder, cluster, status.storeId(), segmentAge, queue, snapshots::all)
+                    : log.continueIn(folder);
             archiver = log;
-        }
-        node.requireRoot();
-        ArchiveFiles.createFolders(ArchiveFolder.of(root, cluster));
-        if (writer == null) {
-            writer = new BackupWriter(root, cluster, node.options(), admin, snapshots, () -> isStopped);
-            node.wakeWriter();
+            startedAt = System.nanoTime();
+            writer = new BackupWriter(folder, cluster, node.options(), admin, snapshots, () -> isStopped);
         }
         ArchiveProgress.Confirmation confirmed = isStopped ? ArchiveProgress.Confirmation.NONE : confirmer.poll(status);
-        log.flush();
-        if (log.lastIndex() > 0) {
-            progress.put(new ArchiveProgress(
-                    cluster,
-                    log.lastTerm(),
-                    log.lastIndex(),
-                    confirmed.index() <= log.lastIndex() ? confirmed : ArchiveProgress.Confirmation.NONE));
+        boolean mayWrite = isStopped || node.isStopping() || history.mayWrite(cluster, node::checkedClusters);
+        log.flush(status.appliedIndex(), confirmed, mayWrite);
+        if (!mayWrite || !log.continuesArchive()) {
+            return;
+        }
+        if (!log.equals(checkedArchiver)) {
+            checkedArchiver = log;
+            node.wakeWriter();
+        }
+        LogPosition last = log.last();
+        if (last.index() > 0) {
+            history.progress()
+                    .put(new ArchiveProgress(
+                            cluster,
+                            last.term(),
+                            last.index(),
+                            confirmed.index() <= last.index() ? confirmed : ArchiveProgress.Confirmation.NONE));
         }
         if (group != null && replica != null && status.appliedIndex() > 0) {
             group.addReplica(replica.number());
@@ -160,18 +205,22 @@ final class GroupBackups implements Backups {
 
     /** Called about once in each period. */
     void writeBackupIfDue() {
-        BackupWriter backups = writer;
         LogArchiver log = archiver;
-        if (backups == null || log == null || isStopped || ++periodsSinceAttempt < retryPeriods) {
+        BackupWriter backups = writer;
+        if (backups == null || log == null || !log.equals(checkedArchiver) || !log.continuesArchive()) {
+            return;
+        }
+        if (isStopped || ++periodsSinceAttempt < retryPeriods) {
             return;
         }
         try {
+            backups.onLogTime(log.lastStamp());
             if (replica == null
                     || backupFailure != null
                     || periodsSinceAttempt >= REPLICA_LISTING_PERIODS
                     || backups.mayBeDue(log.discontinuities())) {
                 periodsSinceAttempt = 0;
-                backups.writeIfDue(log.discontinuities());
+                backups.writeIfDue(log.discontinuities(), log.last().index());
                 backupFailure = null;
                 retryPeriods = 1;
             }

@@ -1,14 +1,19 @@
 package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -17,17 +22,18 @@ import org.slf4j.Logger;
  * thread calls {@link #flush}; the other methods are thread-safe.
  */
 final class LogArchiver {
-    /** No segment is appended to after this time, so that other nodes can safely delete an old segment. */
-    static final Duration MAX_SEGMENT_AGE = Duration.ofHours(1);
+    /** No segment is appended to after this time, so that an old segment can be deleted. */
+    private static final Duration MAX_SEGMENT_AGE = Duration.ofHours(1);
 
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long MAX_SEGMENT_BYTES = 64L << 20;
 
-    private final Path root;
+    private final Path folder;
     private final long cluster;
     private final long writer;
     private final long maxSegmentNanos;
     private final ArchiveQueue queue;
+    private final Supplier<List<SnapshotInfo>> snapshots;
     private final AtomicLong discontinuities = new AtomicLong();
 
     /** The entries that were taken from the queue, and are kept until they are written. */
@@ -39,10 +45,18 @@ final class LogArchiver {
     /** The index after this node's last archived entry; 0 until it is read from the folder. */
     private long next;
 
-    /** The term of this node's last archived entry at the start; the maximum if that is not known. */
-    private long lastTermAtStart = Long.MAX_VALUE;
+    /** The last entry that this node has archived, or that the first backup of a new history will cover. */
+    private volatile LogPosition last = new LogPosition(0, 0);
 
-    private long lastTerm;
+    /** The last entry that has left {@link #unwritten}. */
+    private LogPosition passed = last;
+
+    private volatile long lastStamp;
+    private volatile boolean continuesArchive;
+    private @Nullable HistoryCheck check;
+
+    /** Whether a failed write may have left bytes after {@link #segmentBytes}. */
+    private boolean mayHaveTail;
 
     private boolean hasWritten;
     private @Nullable ArchiveSegment segment;
@@ -53,9 +67,17 @@ final class LogArchiver {
      * Creates an archiver for the node with the store id {@code writer}.
      *
      * @param segmentAge when a segment is ended, if that is before {@link #MAX_SEGMENT_AGE}; at most the retention period
+     * @param snapshots returns the group's snapshots on this node
      */
-    LogArchiver(Path root, long cluster, long writer, Duration segmentAge, ArchiveQueue queue) {
-        this.root = root;
+    LogArchiver(
+            Path folder,
+            long cluster,
+            long writer,
+            Duration segmentAge,
+            ArchiveQueue queue,
+            Supplier<List<SnapshotInfo>> snapshots) {
+        this.folder = folder;
+        this.snapshots = snapshots;
         this.cluster = cluster;
         this.writer = writer;
         this.maxSegmentNanos = Math.min(segmentAge.toNanos(), MAX_SEGMENT_AGE.toNanos());
@@ -67,14 +89,33 @@ final class LogArchiver {
         return discontinuities.get();
     }
 
-    /** Returns the last entry that this node has archived; 0 for none. For the thread that flushes. */
-    long lastIndex() {
-        return lastTerm == 0 ? 0 : next - 1;
+    /** Returns the archiver that takes this one's place in the folder of a new history. */
+    LogArchiver continueIn(Path newFolder) {
+        LogArchiver successor =
+                new LogArchiver(newFolder, cluster, writer, Duration.ofNanos(maxSegmentNanos), queue, snapshots);
+        successor.unwritten = unwritten;
+        successor.last = passed;
+        successor.passed = passed;
+        return successor;
     }
 
-    /** Returns the term of the entry {@link #lastIndex}. */
-    long lastTerm() {
-        return lastTerm;
+    Path folder() {
+        return folder;
+    }
+
+    /** Returns the last entry that this node has archived; its index is 0 for none. */
+    LogPosition last() {
+        return last;
+    }
+
+    /** Returns the replicated time of the newest entry that has been seen; 0 for none. */
+    long lastStamp() {
+        return lastStamp;
+    }
+
+    /** Whether the group's log is known to continue the archive. Until then, the node must add no backup and no progress. */
+    boolean continuesArchive() {
+        return continuesArchive;
     }
 
     /** Returns for how long the oldest entry that is not archived has waited. */
@@ -82,23 +123,46 @@ final class LogArchiver {
         return hasUnwritten ? System.nanoTime() - unwrittenSince : queue.waitedNanos();
     }
 
-    /** Writes all queued entries. After a failure, the next call writes the same entries again. */
-    void flush() throws IOException {
-        if (next == 0) {
-            next = findEnd();
+    /**
+     * Compares the queued entries with the archive, and writes the new ones. After a failure, the next call writes the same entries
+     * again.
+     *
+     * @param appliedIndex an index up to which the entries were queued before this call, or are in a snapshot
+     * @param confirmed the latest answer of the group's quorum
+     * @param mayWrite false to stop at the first entry that would be written
+     * @throws HistoryCheck.Diverged if the archive has another history
+     */
+    void flush(long appliedIndex, ArchiveProgress.Confirmation confirmed, boolean mayWrite) throws IOException {
+        long queued = queue.lastIndex();
+        HistoryCheck history = queued > passed.index() && hasSegmentGrown() ? null : check;
+        if (history == null) {
+            continuesArchive = false;
+            segment = null;
+            check = null;
+            history = new HistoryCheck(folder, snapshots.get());
+            findEnd();
+            check = history;
         }
-        writeUnwritten();
-        unwrittenSince = System.nanoTime() - queue.waitedNanos();
-        hasUnwritten = true;
-        long last = queue.lastIndex();
-        boolean hasMore = true;
-        while (hasMore) {
-            unwritten = queue.take();
-            hasMore =
-                    !unwritten.isEmpty() && unwritten.get(unwritten.size() - 1).index() < last;
+        if (!confirmed.equals(ArchiveProgress.Confirmation.NONE)) {
+            history.compare(confirmed);
+        }
+        do {
+            if (unwritten.isEmpty()) {
+                unwrittenSince = System.nanoTime() - queue.waitedNanos();
+                unwritten = queue.take();
+            }
+            hasUnwritten = !unwritten.isEmpty();
+            history.compare(unwritten);
+            continuesArchive = history.isPassed();
+            pass((int) unwritten.stream().takeWhile(each -> each.index() < next).count());
+            if (!mayWrite && !unwritten.isEmpty()) {
+                return;
+            }
             writeUnwritten();
-        }
+        } while (hasUnwritten && passed.index() < queued);
         hasUnwritten = false;
+        history.comparedUpTo(appliedIndex);
+        continuesArchive = history.isPassed();
         ArchiveSegment current = segment;
         List<OutcomeRecord> outcomes = current == null ? List.of() : queue.drainOutcomes();
         if (current != null && !outcomes.isEmpty()) {
@@ -106,50 +170,51 @@ final class LogArchiver {
         }
     }
 
-    private long findEnd() throws IOException {
-        ArchiveSegment last = ArchiveFolder.list(ArchiveFolder.of(root, cluster))
-                .lastSegmentsFrom(Long.MAX_VALUE)
-                .get(writer);
-        if (last == null) {
-            return 1;
+    /** Detects a virtual machine that was rolled back together with its memory, and so has not started again. */
+    private boolean hasSegmentGrown() throws IOException {
+        try {
+            return segment != null && !mayHaveTail && Files.size(segment.file()) > segmentBytes;
+        } catch (NoSuchFileException e) {
+            return false;
         }
-        return last.read(0, entry -> {
-                    lastTermAtStart = entry.term();
-                    lastTerm = entry.term();
-                    return true;
-                })
-                .next();
     }
 
-    /**
-     * Removes the entries that were archived before a restart from {@link #unwritten}. An entry with a higher term than
-     * the archive's end replaces entries that a power failure has erased, so a new segment begins with it.
-     */
-    private void skipArchived() throws IOException {
-        for (LogEntry entry : unwritten) {
-            if (entry.index() < next && entry.term() > lastTermAtStart) {
-                for (ArchiveSegment old :
-                        ArchiveFolder.list(ArchiveFolder.of(root, cluster)).segments()) {
-                    if (old.writer() == writer && old.first() >= entry.index()) {
-                        old.delete();
-                    }
-                }
-                LOG.warn("the cluster has lost the archived entries {} to {}", entry.index(), next - 1);
-                next = entry.index();
+    private void findEnd() throws IOException {
+        ArchiveSegment own =
+                ArchiveFolder.list(folder).lastSegmentsFrom(Long.MAX_VALUE).get(writer);
+        next = own == null
+                ? 1
+                : own.read(0, entry -> {
+                            last = new LogPosition(entry.index(), entry.term());
+                            return true;
+                        })
+                        .next();
+    }
+
+    /** Removes the first entries from {@link #unwritten}, as the archive has them. */
+    private void pass(int count) {
+        if (count > 0) {
+            long highest = lastStamp;
+            LogEntry entry = unwritten.get(count - 1);
+            passed = new LogPosition(entry.index(), entry.term());
+            for (LogEntry each : unwritten.subList(0, count)) {
+                highest = Math.max(highest, LogEntryCodec.stamp(each.payload()));
             }
+            lastStamp = highest;
+            unwritten = List.copyOf(unwritten.subList(count, unwritten.size()));
         }
-        unwritten = unwritten.stream().filter(each -> each.index() >= next).toList();
     }
 
     private void writeUnwritten() throws IOException {
-        skipArchived();
         while (!unwritten.isEmpty()) {
             long first = unwritten.get(0).index();
             int count = 1;
             while (count < unwritten.size() && unwritten.get(count).index() == first + count) {
                 count++;
             }
+            mayHaveTail = true;
             append(unwritten.subList(0, count));
+            mayHaveTail = false;
             if (first != next && hasWritten) {
                 LOG.warn(
                         "this node has not archived the entries {} to {}: it has received a snapshot instead, or the"
@@ -162,8 +227,8 @@ final class LogArchiver {
             }
             hasWritten = true;
             next = first + count;
-            lastTerm = unwritten.get(count - 1).term();
-            unwritten = List.copyOf(unwritten.subList(count, unwritten.size()));
+            pass(count);
+            last = passed;
         }
     }
 
@@ -182,7 +247,7 @@ final class LogArchiver {
             }
         }
         segment = null;
-        current = ArchiveFolder.segment(root, cluster, first, writer);
+        current = ArchiveFolder.segment(folder, cluster, first, writer);
         segmentCreatedAt = System.nanoTime();
         segmentBytes = current.append(0, consecutive);
         segment = current;

@@ -70,7 +70,7 @@ final class OfflineArchiveInspector extends BackupInspector {
         long bytes;
 
         boolean add(LogEntry entry) {
-            add(entry.index(), entry.term(), LogEntryCodec.stamp(entry.payload()));
+            add(entry.index(), entry.term(), LogEntryCodec.wallStamp(entry.payload()));
             return true;
         }
 
@@ -84,7 +84,7 @@ final class OfflineArchiveInspector extends BackupInspector {
                 first = first == 0 ? index : first;
                 last = index;
                 term = itsTerm;
-                stamp = Math.max(stamp, itsStamp);
+                stamp = itsStamp == 0 ? stamp : itsStamp;
             }
         }
 

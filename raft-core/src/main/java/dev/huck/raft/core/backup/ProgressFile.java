@@ -15,6 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,8 +26,11 @@ import java.util.regex.Pattern;
  */
 final class ProgressFile {
 
-    private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}\\+[0-9a-f]{16}\\.[01]\\.progress");
+    private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}\\+([0-9a-f]{16})\\.[01]\\.progress");
     private static final int RECORD_BYTES = 5 * Long.BYTES;
+    private static final Comparator<ArchiveProgress> ORDER = Comparator.comparingLong(ArchiveProgress::term)
+            .thenComparingLong(ArchiveProgress::lastIndex)
+            .thenComparingLong(each -> each.confirmed().nanos());
 
     private final Path home;
 
@@ -38,20 +43,21 @@ final class ProgressFile {
     private int copy;
 
     /** Creates the file of the node with the store id {@code writer}. */
-    ProgressFile(Path root, long cluster, long writer) {
-        this.home = ArchiveFolder.of(root, cluster);
+    ProgressFile(Path home, long cluster, long writer) {
+        this.home = home;
         this.prefix = String.format(Locale.ROOT, "%016x+%016x.", cluster, writer);
     }
 
-    /** Reads what all nodes have recorded in a folder. Files that are not intact are skipped. */
+    /** Reads each node's latest record of each group in a folder. Files that are not intact are skipped. */
     static List<ArchiveProgress> readAll(Path home) throws IOException {
-        List<ArchiveProgress> all = new ArrayList<>();
+        Map<String, ArchiveProgress> latest = new TreeMap<>();
         for (Path file : ArchiveFolder.sortedFiles(home)) {
-            if (NAME.matcher(String.valueOf(file.getFileName())).matches()) {
-                all.addAll(read(file));
+            Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+            for (ArchiveProgress each : name.matches() ? read(file) : List.<ArchiveProgress>of()) {
+                latest.merge(name.group(1) + " " + each.cluster(), each, BinaryOperator.maxBy(ORDER));
             }
         }
-        return all;
+        return List.copyOf(latest.values());
     }
 
     private static List<ArchiveProgress> read(Path file) throws IOException {
@@ -83,6 +89,14 @@ final class ProgressFile {
                 : progress;
         hasChanged |= !next.equals(old);
         byCluster.put(next.cluster(), next);
+    }
+
+    /** Returns the cluster ids of the groups that this node has archived here, also in earlier runs. */
+    Set<Long> groups() throws IOException {
+        if (!isLoaded) {
+            load();
+        }
+        return Set.copyOf(byCluster.keySet());
     }
 
     /** Forgets the groups whose archives have been deleted. */
@@ -122,9 +136,7 @@ final class ProgressFile {
         List<ArchiveProgress> all = new ArrayList<>(read(fileOf(0)));
         copy = all.isEmpty() ? 0 : 1;
         all.addAll(read(fileOf(1)));
-        all.sort(Comparator.comparingLong(ArchiveProgress::term)
-                .thenComparingLong(ArchiveProgress::lastIndex)
-                .thenComparingLong(each -> each.confirmed().nanos()));
+        all.sort(ORDER);
         all.addAll(byCluster.values());
         byCluster.clear();
         all.forEach(this::put);

@@ -9,12 +9,14 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Turns what {@code --restore} names into one backup file for the default group, and into {@link RestoredGroupFiles} for the
@@ -29,6 +31,7 @@ public record RestoreInput(
         String address,
         MachineSource machines,
         Function<Machine, Function<Command, @Nullable CommandSpec>> nodeCommands) {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String SCRATCH_FOLDER = "snapshots.replay";
 
     /** Restores a backup file. */
@@ -66,6 +69,7 @@ public record RestoreInput(
         try {
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
+            History.describe(archive).ifPresent(LOG::warn);
             RestorePlan plan = new RestorePlan(archive, options.restoreBefore().orElse(null));
             plan.settle();
             Path file = new ArchiveReplay(archive, endOfDefaultGroup(plan))

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +34,13 @@ final class RestorePlan {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** An archive may end this much earlier than the others: progress is recorded with a delay, and not during an election. */
-    private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
+    static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final ArchiveFolder home;
+
+    /** If the requested point is the time of a split command's part, this is the time of its earliest part. */
     private final @Nullable RestorePoint point;
+
     private final GroupDirectory directory;
 
     /** By name, the groups that are restored from their archives, including the default group. */
@@ -54,10 +59,17 @@ final class RestorePlan {
 
     private final List<String> warnings = new ArrayList<>();
 
+    /** By name, why a group may lack writes from before the point. */
+    private final Map<String, String> doubts = new TreeMap<>();
+
     /** @throws IOException if the default group's archive can't be used */
-    RestorePlan(ArchiveFolder home, @Nullable RestorePoint point) throws IOException {
+    RestorePlan(ArchiveFolder home, @Nullable RestorePoint requested) throws IOException {
         this.home = home;
-        this.point = point;
+        Map<Long, Long> parts = requested instanceof RestorePoint.Time time
+                ? SplitCommandParts.timesOfCommandAt(home, ArchiveReplay.nanos(time))
+                : Map.of();
+        long earliest = parts.isEmpty() ? 0 : Collections.min(parts.values());
+        point = parts.isEmpty() ? requested : new RestorePoint.Time(LoggedEntryDecoder.time(earliest));
         archives.put(Groups.DEFAULT, home);
         ends.put(Groups.DEFAULT, new ArchiveReplay(home, point).findEnd());
         directory = point instanceof RestorePoint.Position
@@ -67,7 +79,12 @@ final class RestorePlan {
             try {
                 if (GroupBackupFinder.usesArchive(home.path(), directory, group, point)) {
                     ArchiveFolder archive = home.list(GroupArchive.of(home.path(), group));
-                    ends.put(group.name(), new ArchiveReplay(archive, point).findEnd());
+                    Long part = parts.get(archive.cluster());
+                    ends.put(
+                            group.name(),
+                            part == null
+                                    ? new ArchiveReplay(archive, point).findEnd()
+                                    : endBeforePart(group.name(), archive, part, part - earliest));
                     archives.put(group.name(), archive);
                 }
             } catch (IOException e) {
@@ -77,11 +94,28 @@ final class RestorePlan {
         // Entries don't count, because in a folder that is in use, the archive that is read last has the newest.
         target = point instanceof RestorePoint.Time time
                 ? ArchiveReplay.nanos(time)
-                : archives.values().stream()
-                        .flatMap(archive -> archive.ownProgress().stream())
-                        .mapToLong(progress -> progress.confirmed().nanos())
+                : ends.values().stream()
+                        .mapToLong(end -> end.confirmed().nanos())
                         .max()
                         .orElse(0);
+    }
+
+    private ArchiveEnd endBeforePart(String group, ArchiveFolder archive, long time, long ahead) throws IOException {
+        ArchiveEnd end = new ArchiveReplay(archive, new RestorePoint.Time(LoggedEntryDecoder.time(time)))
+                .findEnd()
+                .beforePart(ahead);
+        if (ahead > ConfirmedTime.TOLERANCE_NANOS) {
+            warnings.add("the group '" + group + "' has logged its part of the command "
+                    + TimeUnit.NANOSECONDS.toSeconds(ahead)
+                    + " s later than another group, so its times may have been ahead; it ends exactly before its part");
+        }
+        if (end.confirmed().logAhead() - ahead > ConfirmedTime.TOLERANCE_NANOS) {
+            doubts.put(
+                    group,
+                    ArchiveEnd.describeAhead(end.confirmed().logAhead())
+                            + ", and it ends before its part of the command");
+        }
+        return end;
     }
 
     /** Returns the file with which an operator accepts that a group's archive is incomplete. */
@@ -176,6 +210,12 @@ final class RestorePlan {
             boolean isEveryShardComplete = shards.size() == directory.shards().count()
                     && shards.keySet().stream()
                             .allMatch(shard -> cut.endOf(shard).reachesPoint());
+            for (String shard : shards.keySet()) {
+                long ahead = cut.timesAhead(shard);
+                if (ahead > 0 && cut.endOf(shard).reachesPoint()) {
+                    doubts.putIfAbsent(shard, ArchiveEnd.describeAhead(ahead));
+                }
+            }
             warnings.addAll(cut.moveBack(time, isEveryShardComplete));
         }
         warnings.addAll(cut.describePartial());
@@ -195,7 +235,7 @@ final class RestorePlan {
         }
         ArchiveEnd end = cut(group -> true).endOf(shard);
         warnings.forEach(warning -> LOG.warn("if all shards are restored to {}, then {}", point, warning));
-        return end;
+        return end.withDoubt(doubts().get(shard));
     }
 
     /** Asks the groups that were created after the point. */
@@ -230,7 +270,7 @@ final class RestorePlan {
     private String suggestPoint() throws IOException {
         long latest = completeUntil(refused.values().stream());
         for (ArchiveFolder archive : archives.values()) {
-            if (ArchiveReplay.stampOf(archive.backups().get(0)) >= latest) {
+            if (ArchiveReplay.timeOf(archive, archive.backups().get(0)) >= latest) {
                 return "";
             }
         }
@@ -240,6 +280,7 @@ final class RestorePlan {
     /** Returns what the operator must know about the restored data. */
     List<String> warnings() {
         List<String> all = new ArrayList<>(warnings);
+        doubts().forEach((group, doubt) -> all.add("the group '" + group + "' " + ArchiveEnd.describeDoubt(doubt)));
         List<String> unknown = ends.entrySet().stream()
                 .filter(end -> !end.getValue().isRecorded() && !end.getValue().reachesPoint())
                 .map(Map.Entry::getKey)
@@ -251,11 +292,24 @@ final class RestorePlan {
         return all;
     }
 
+    private Map<String, String> doubts() {
+        Map<String, String> all = new TreeMap<>(doubts);
+        ends.forEach((group, end) -> Optional.ofNullable(end.doubt()).ifPresent(doubt -> all.put(group, doubt)));
+        return all;
+    }
+
+    /** Says up to when the restored data is complete, or that this is not known. */
+    String summary() {
+        return doubts().isEmpty()
+                ? "the data from the archives has every write that was acknowledged before "
+                        + coverage().completeUntil()
+                : "the data from the archives ends at " + coverage().completeUntil()
+                        + " by the logged times, which are in doubt for " + doubts().keySet();
+    }
+
     /** Logs what the restored data is. */
     void report() {
         warnings().forEach(LOG::warn);
-        LOG.info(
-                "the data from the archives has every write that was acknowledged before {}",
-                coverage().completeUntil());
+        LOG.info("{}", summary());
     }
 }

@@ -1,7 +1,6 @@
 package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClusterAdmin;
@@ -19,14 +18,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -54,6 +54,8 @@ public final class ScheduledBackups implements Backups {
     private final Thread archiveThread = new Thread(this::archive, "huck-log-archive");
     private final Thread backupThread = new Thread(this::writeBackups, "huck-backups");
     private final LongSupplier wallNanos;
+    private final FormerArchives formerArchives;
+    private volatile @Nullable CurrentHistory history;
     private boolean hasCleanupFailed;
     private volatile @Nullable String progressFailure;
 
@@ -70,6 +72,7 @@ public final class ScheduledBackups implements Backups {
         this.root = root;
         this.options = host.options();
         this.admin = admin;
+        this.formerArchives = new FormerArchives(options.backupInterval(), options.backupRetention(), System::nanoTime);
         this.directory = runner.directory()::get;
         this.queue = new ArchiveQueue(Math.min(MAX_QUEUE_BYTES, host.budget().limit() / 2));
         this.home = new GroupBackups(this, null, admin, snapshots, queue, confirmer(admin, runner, wallNanos));
@@ -165,6 +168,15 @@ public final class ScheduledBackups implements Backups {
         LockSupport.unpark(backupThread);
     }
 
+    boolean isStopping() {
+        return home.isStopped();
+    }
+
+    /** Returns the cluster ids of the groups whose logs are known to continue their archives. */
+    Set<Long> checkedClusters() {
+        return groups.stream().map(GroupBackups::checkedCluster).collect(Collectors.toSet());
+    }
+
     boolean isDefaultGroupFailing() {
         return home.isFailing();
     }
@@ -184,7 +196,11 @@ public final class ScheduledBackups implements Backups {
             LockSupport.parkNanos(PERIOD_NANOS / 10);
         }
         long cluster = admin.status().clusterId();
-        ProgressFile progress = new ProgressFile(root, cluster, admin.status().storeId());
+        CurrentHistory current =
+                new CurrentHistory(root, cluster, admin.status().storeId(), () -> admin.status()
+                        .leader()
+                        .isPresent());
+        history = current;
         long recordedAt = System.nanoTime() - PERIOD_NANOS;
         long prunedAt = System.nanoTime();
         boolean isLastRound = false;
@@ -192,16 +208,16 @@ public final class ScheduledBackups implements Backups {
             isLastRound = home.isStopped();
             for (GroupBackups group : List.copyOf(groups)) {
                 boolean hasEnded = group.isStopped() && !group.equals(home);
-                group.archive(cluster, progress);
+                group.archive(current);
                 if (hasEnded) {
                     group.discardQueue();
                     groups.remove(group);
                 }
             }
             long now = System.nanoTime();
-            if (isLastRound || now - recordedAt >= PERIOD_NANOS / 2) {
+            if (current.isKnown() && (isLastRound || now - recordedAt >= PERIOD_NANOS / 2)) {
                 boolean prunes = now - prunedAt >= MAX_CLEANUP_INTERVAL_NANOS;
-                recordProgress(progress, cluster, prunes);
+                recordProgress(current.progress(), cluster, prunes);
                 recordedAt = now;
                 prunedAt = prunes ? now : prunedAt;
             }
@@ -231,30 +247,33 @@ public final class ScheduledBackups implements Backups {
         long cleanupInterval =
                 Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
         long cleanedAt = System.nanoTime();
+        boolean hasCleaned = false;
         while (!home.isStopped()) {
             groups.forEach(GroupBackups::writeBackupIfDue);
-            if (System.nanoTime() - cleanedAt >= cleanupInterval) {
+            CurrentHistory current = history;
+            if (current != null
+                    && (!hasCleaned || System.nanoTime() - cleanedAt >= cleanupInterval)
+                    && home.age().isPresent()
+                    && admin.status().leader().isPresent()
+                    && !home.isStopped()) {
                 cleanedAt = System.nanoTime();
-                deleteFormerGroups();
+                hasCleaned = true;
+                cleanUp(current);
             }
             LockSupport.parkNanos(PERIOD_NANOS);
         }
     }
 
-    private void deleteFormerGroups() {
+    private void cleanUp(CurrentHistory current) {
         try {
-            NodeStatus status = admin.status();
-            if (directory.get().isInUse() && status.leader().isPresent() && !home.isStopped()) {
-                BackupRetention.applyToFormerGroups(
-                        ArchiveFolder.of(root, status.clusterId()),
-                        directory.get(),
-                        Instant.now(),
-                        options.backupRetention());
-            }
+            formerArchives.deleteExpired(current.get(), directory.get());
+            CurrentClusterFile.write(current.get());
             hasCleanupFailed = false;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (!hasCleanupFailed) {
-                LOG.warn("the backups of former groups can't be deleted: {}", IoErrors.describe(e));
+                LOG.warn(
+                        "the backups of former groups and clusters can't be deleted or marked: {}",
+                        IoErrors.describe(e));
             }
             hasCleanupFailed = true;
         }

@@ -58,7 +58,7 @@ final class SplitCommandCut {
     ArchiveEnd endOf(String group) {
         ArchiveEnd end = Objects.requireNonNull(original.get(group));
         Part part = moved.get(group);
-        return part == null ? end : end.movedTo(part.position(), part.stamp());
+        return part == null ? end : end.movedTo(part.position(), part.time());
     }
 
     private boolean isKept(Part part) {
@@ -76,18 +76,18 @@ final class SplitCommandCut {
         commands.forEach((id, parts) -> {
             boolean lacksPart = parts.size() < parts.get(0).tag().parts();
             if (!parts.stream().allMatch(this::isKept)
-                    || (isEveryShardComplete && lacksPart && parts.stream().anyMatch(part -> part.stamp() >= recent))) {
+                    || (isEveryShardComplete && lacksPart && parts.stream().anyMatch(part -> part.time() >= recent))) {
                 cut.add(id);
             }
         });
         Set<Long> further = leaveOut(cut);
         Map<String, Part> firstStep = new TreeMap<>(moved);
-        long limit = firstStep.values().stream().mapToLong(Part::stamp).min().orElse(0) - MAX_STEP_BACK_NANOS;
+        long limit = firstStep.values().stream().mapToLong(Part::time).min().orElse(0) - MAX_STEP_BACK_NANOS;
         while (!further.isEmpty()) {
             further = leaveOut(further);
             if (moved.values().stream()
                     .anyMatch(part -> !part.equals(firstStep.get(part.shard()))
-                            && (part.stamp() < limit
+                            && (part.time() < limit
                                     || part.isBefore(Objects.requireNonNull(shards.get(part.shard()))
                                             .knownFrom())))) {
                 moved.clear();
@@ -117,6 +117,22 @@ final class SplitCommandCut {
         return affected;
     }
 
+    /** Returns the least by which a shard's parts at its end are later than the other parts of their commands; 0 if that is little. */
+    long timesAhead(String shard) {
+        SplitCommandParts found = shards.get(shard);
+        List<Part> parts = found == null ? List.of() : found.parts();
+        int firstExcluded = (int) parts.stream().filter(this::isKept).count();
+        long least = parts.subList(Math.max(0, firstExcluded - 1), parts.size()).stream()
+                .mapToLong(part -> part.time()
+                        - Objects.requireNonNull(commands.get(part.tag().command())).stream()
+                                .mapToLong(Part::time)
+                                .min()
+                                .orElseThrow())
+                .min()
+                .orElse(0);
+        return least > ConfirmedTime.TOLERANCE_NANOS ? least : 0;
+    }
+
     /** Describes the commands near the ends that are restored in some shards only. */
     List<String> describePartial() {
         List<List<Part>> partial = commands.values().stream()
@@ -141,6 +157,6 @@ final class SplitCommandCut {
 
     private static String describe(Part part) {
         return part.name().toUpperCase(Locale.ROOT) + " at " + part.position() + " "
-                + LoggedEntryDecoder.time(part.stamp());
+                + LoggedEntryDecoder.time(part.loggedTime());
     }
 }

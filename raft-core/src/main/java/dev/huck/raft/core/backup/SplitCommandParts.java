@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -36,11 +37,16 @@ record SplitCommandParts(List<Part> parts, RestorePoint.Position knownFrom) {
     private static final int MIN_NEAR_PARTS_OF_SHARD = 1_000;
     private static final long NEAR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The most by which the times of one command's parts may differ, through delays and the leaders' clocks. */
+    /** How far around the ends parts are looked for first. */
     private static final long MAX_SPREAD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** One shard's part of a command. */
-    record Part(String shard, RestorePoint.Position position, long stamp, String name, PartTag tag) {
+    /**
+     * One shard's part of a command.
+     *
+     * @param time on the scale of the shard's {@link ArchiveEnd#completeUntil}
+     * @param loggedTime the wall time that {@code huck-log commands} prints
+     */
+    record Part(String shard, RestorePoint.Position position, long time, long loggedTime, String name, PartTag tag) {
 
         boolean isBefore(RestorePoint.Position other) {
             return position.index() == other.index()
@@ -59,14 +65,13 @@ record SplitCommandParts(List<Part> parts, RestorePoint.Position knownFrom) {
         Set<Long> commands = new HashSet<>();
         SortedMap<String, SplitCommandParts> found = new TreeMap<>();
         for (Map.Entry<String, ArchiveFolder> shard : archives.entrySet()) {
-            RestorePoint.Position end =
-                    Objects.requireNonNull(ends.get(shard.getKey())).position();
+            ArchiveEnd end = Objects.requireNonNull(ends.get(shard.getKey()));
             Deque<Part> before = new ArrayDeque<>();
             List<Part> after = new ArrayList<>();
-            scan(shard.getKey(), shard.getValue(), times, part -> {
-                if (!part.isBefore(end)) {
+            scan(shard.getKey(), shard.getValue(), end.lead(), times, part -> {
+                if (!part.isBefore(end.position())) {
                     after.add(part);
-                } else if (part.stamp() >= times.getMin() - NEAR_NANOS) {
+                } else if (part.time() >= times.getMin() - NEAR_NANOS) {
                     before.add(part);
                     if (before.size() > limit) {
                         before.remove();
@@ -82,49 +87,105 @@ record SplitCommandParts(List<Part> parts, RestorePoint.Position knownFrom) {
                             new ArrayList<>(),
                             before.size() == limit ? before.element().position() : new RestorePoint.Position(1, 0)));
         }
-        if (!commands.isEmpty()) {
-            for (Map.Entry<String, ArchiveFolder> shard : archives.entrySet()) {
-                List<Part> parts =
-                        Objects.requireNonNull(found.get(shard.getKey())).parts();
-                scan(shard.getKey(), shard.getValue(), times, part -> {
-                    if (commands.contains(part.tag().command())) {
-                        parts.add(part);
-                    }
-                    return true;
-                });
-            }
+        if (!commands.isEmpty() && !collect(commands, archives, ends, times, found)) {
+            // A shard's times may have been ahead by any amount.
+            times.accept(Long.MAX_VALUE - MAX_SPREAD_NANOS);
+            collect(commands, archives, ends, times, found);
         }
         return found;
     }
 
-    /** Passes the parts around some times to a visitor, until it returns false. Gaps are skipped. */
-    private static void scan(String shard, ArchiveFolder archive, LongSummaryStatistics times, Predicate<Part> visitor)
+    /** Fills each shard's list with its parts of some commands, and returns whether all their parts were found. */
+    private static boolean collect(
+            Set<Long> commands,
+            Map<String, ArchiveFolder> archives,
+            Map<String, ArchiveEnd> ends,
+            LongSummaryStatistics times,
+            Map<String, SplitCommandParts> found)
             throws IOException {
-        long next = 1;
-        for (ArchiveFolder.Backup backup : archive.backups()) {
-            if (isOlder(backup, times.getMin() - MAX_SPREAD_NANOS)) {
-                next = backup.index() + 1;
+        Map<Long, Integer> missing = new HashMap<>();
+        for (Map.Entry<String, ArchiveFolder> shard : archives.entrySet()) {
+            List<Part> parts = Objects.requireNonNull(found.get(shard.getKey())).parts();
+            parts.clear();
+            long lead = Objects.requireNonNull(ends.get(shard.getKey())).lead();
+            scan(shard.getKey(), shard.getValue(), lead, times, part -> {
+                if (commands.contains(part.tag().command())) {
+                    parts.add(part);
+                    missing.put(
+                            part.tag().command(),
+                            missing.getOrDefault(
+                                            part.tag().command(), part.tag().parts())
+                                    - 1);
+                }
+                return true;
+            });
+        }
+        return missing.values().stream().allMatch(count -> count <= 0);
+    }
+
+    /**
+     * Finds the split command that has a part at exactly a time. Its other parts are found by its id, whatever their times are.
+     *
+     * @return the wall times of its archived parts, by their groups' cluster ids; empty if there is no such command
+     */
+    static Map<Long, Long> timesOfCommandAt(ArchiveFolder home, long time) throws IOException {
+        List<ArchiveFolder> shards = new ArrayList<>();
+        for (GroupArchive group : GroupArchive.all(home.path())) {
+            shards.add(home.list(group));
+        }
+        for (ArchiveFolder shard : shards) {
+            LogEntry entry = TimeSearch.find(shard, time).exactEntry();
+            for (Part part : entry == null ? List.<Part>of() : partsOf("", entry, 0)) {
+                if (part.loggedTime() == time) {
+                    Map<Long, Long> times = new HashMap<>(Map.of(shard.cluster(), time));
+                    addTimes(part.tag(), shards, time - MAX_SPREAD_NANOS, times);
+                    addTimes(part.tag(), shards, Long.MIN_VALUE, times);
+                    return times;
+                }
             }
         }
-        while (next > 0) {
-            next = ArchiveRun.read(
-                            archive,
-                            next,
-                            entry -> partsOf(shard, entry).stream().allMatch(visitor)
-                                    && LogEntryCodec.stamp(entry.payload()) < times.getMax() + MAX_SPREAD_NANOS)
-                    .resumesAt();
+        return Map.of();
+    }
+
+    private static void addTimes(PartTag tag, List<ArchiveFolder> shards, long since, Map<Long, Long> times)
+            throws IOException {
+        for (ArchiveFolder shard : shards) {
+            if (times.size() < tag.parts() && !times.containsKey(shard.cluster())) {
+                ArchiveRun.readAcrossGaps(shard, firstIndexSince(shard, since), entry -> {
+                    partsOf("", entry, 0).stream()
+                            .filter(part -> part.tag().command() == tag.command())
+                            .forEach(part -> times.put(shard.cluster(), part.loggedTime()));
+                    return !times.containsKey(shard.cluster());
+                });
+            }
         }
     }
 
-    private static boolean isOlder(ArchiveFolder.Backup backup, long nanos) {
-        try {
-            return ArchiveReplay.stampOf(backup) < nanos;
-        } catch (IOException damaged) {
-            return false; // The restore refuses the file if it needs it.
-        }
+    /** Passes the parts around some times to a visitor, until it returns false. Gaps are skipped. */
+    private static void scan(
+            String shard, ArchiveFolder archive, long lead, LongSummaryStatistics times, Predicate<Part> visitor)
+            throws IOException {
+        ArchiveRun.readAcrossGaps(
+                archive,
+                firstIndexSince(archive, times.getMin() + lead - MAX_SPREAD_NANOS),
+                entry -> partsOf(shard, entry, lead).stream().allMatch(visitor)
+                        && LogEntryCodec.stamp(entry.payload()) - lead < times.getMax() + MAX_SPREAD_NANOS);
     }
 
-    private static List<Part> partsOf(String shard, LogEntry entry) {
+    /** Returns an index before which all stamps are earlier than one. A damaged backup is refused by the restore, if that needs it. */
+    private static long firstIndexSince(ArchiveFolder archive, long stamp) throws IOException {
+        long first = 1;
+        for (ArchiveFolder.Backup backup : archive.backups()) {
+            if (backup.readHeaderIfIntact()
+                    .filter(header -> header.stamp() < stamp)
+                    .isPresent()) {
+                first = backup.index() + 1;
+            }
+        }
+        return first;
+    }
+
+    private static List<Part> partsOf(String shard, LogEntry entry, long lead) {
         byte[] payload = entry.payload();
         Map<Integer, PartTag> tags = LogEntryCodec.type(payload) == LogEntryCodec.COMMANDS
                 ? LogEntryCodec.reader(payload).readPartTags()
@@ -134,7 +195,8 @@ record SplitCommandParts(List<Part> parts, RestorePoint.Position knownFrom) {
         tags.forEach((ordinal, tag) -> parts.add(new Part(
                 shard,
                 new RestorePoint.Position(entry.index(), ordinal),
-                LogEntryCodec.stamp(payload) + ordinal,
+                LogEntryCodec.stamp(payload) + ordinal - lead,
+                LogEntryCodec.wallStamp(payload) + ordinal,
                 commands.get(ordinal).name(),
                 tag)));
         return parts;

@@ -25,8 +25,10 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -71,14 +73,16 @@ class ArchiveReplayTest {
                 SnapshotStore files = SnapshotStore.open(disk, 1)) {
             Snapshot clients = new ReplicatedClientState().capture()::writeTo;
             SnapshotInfo saved = files.save(new LogPosition(5, 1), Configuration.EMPTY, 500, 0, clients);
-            Files.copy(root.resolve("node").resolve(saved.name()), ArchiveFolder.backupFile(root, CLUSTER, 5));
+            Files.copy(
+                    root.resolve("node").resolve(saved.name()),
+                    ArchiveFolder.backupFile(ArchiveFolder.of(root, CLUSTER), CLUSTER, 5));
         }
         List<LogEntry> log = new ArrayList<>();
         for (List<Command> commands : entries) {
             long index = 6L + log.size();
             log.add(new LogEntry(index, 1, LogEntryCodec.commands(100 * index, 0, commands)));
         }
-        ArchiveFolder.segment(root, CLUSTER, 6, 1).append(0, log);
+        ArchiveFolder.segment(ArchiveFolder.of(root, CLUSTER), CLUSTER, 6, 1).append(0, log);
     }
 
     private static List<Command> commands(String... names) {
@@ -115,6 +119,42 @@ class ArchiveReplayTest {
         assertEquals("abcd", replay("1970-01-01T00:00:00.000000750Z"));
     }
 
+    /** Archives the commands a, b, c… with pairs of replicated time and wall time, in seconds. */
+    private void archiveWithTimes(long... seconds) throws IOException {
+        archive(List.of(commands("")));
+        List<LogEntry> log = new ArrayList<>();
+        for (int i = 0; i < seconds.length / 2; i++) {
+            long stamp = TimeUnit.SECONDS.toNanos(seconds[2 * i]);
+            byte[] payload = LogEntryCodec.commands(stamp, 0, commands(Character.toString('a' + i)));
+            log.add(new LogEntry(
+                    6 + i, 1, LogEntryCodec.withLead(payload, stamp - TimeUnit.SECONDS.toNanos(seconds[2 * i + 1]))));
+        }
+        ArchiveFolder.segment(ArchiveFolder.of(root, CLUSTER), CLUSTER, 6, 1).append(0, log);
+    }
+
+    private String replayBefore(long second) throws IOException {
+        return replay(Instant.ofEpochSecond(second).toString());
+    }
+
+    @Test
+    void replayDoesNotEndWhereTheClockHasJumpedAheadAndComeBack() throws IOException {
+        archiveWithTimes(100, 100, 9_000, 9_000, 9_010, 110, 9_020, 120, 9_030, 130);
+        assertEquals("abc", replayBefore(120));
+        assertEquals("abcd", replayBefore(125));
+        assertEquals("a", replayBefore(9_000));
+        assertRefused(Instant.ofEpochSecond(5_000).toString(), "after the archive's end");
+        RestorePlan plan = new RestorePlan(
+                ArchiveFolder.find(root).orElseThrow(), new RestorePoint.Time(Instant.ofEpochSecond(125)));
+        assertTrue(plan.warnings().toString().contains("set back at entry 8"), plan.warnings()::toString);
+    }
+
+    @Test
+    void replayDoesNotPassThePointBecauseTheClockHasLaterBeenBehind() throws IOException {
+        archiveWithTimes(1_000, 1_000, 1_010, 1_010, 1_020, 20, 1_030, 1_030);
+        assertEquals("a", replayBefore(1_005));
+        assertEquals("a", replayBefore(1_010));
+    }
+
     @Test
     void pointOutsideTheArchiveIsRefusedWithTheRange() throws IOException {
         archive(List.of(commands("a", "b")));
@@ -127,10 +167,11 @@ class ArchiveReplayTest {
     @Test
     void gapOrDamagedBackupIsNeverSkipped() throws IOException {
         archive(List.of(commands("a")));
-        ArchiveFolder.segment(root, CLUSTER, 9, 1).append(0, List.of(new LogEntry(9, 1, LogEntryCodec.noop(900))));
+        ArchiveFolder.segment(ArchiveFolder.of(root, CLUSTER), CLUSTER, 9, 1)
+                .append(0, List.of(new LogEntry(9, 1, LogEntryCodec.noop(900))));
         assertRefused(null, "entries 7 to 8 are missing");
         assertEquals("a", replay("7"));
-        Files.write(ArchiveFolder.backupFile(root, CLUSTER, 8), new byte[100]);
+        Files.write(ArchiveFolder.backupFile(ArchiveFolder.of(root, CLUSTER), CLUSTER, 8), new byte[100]);
         assertRefused(null, "Move that file away");
     }
 

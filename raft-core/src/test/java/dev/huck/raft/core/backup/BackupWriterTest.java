@@ -56,12 +56,12 @@ class BackupWriterTest {
         try (FileSystemDisk disk = new FileSystemDisk(root.resolve("node"));
                 SnapshotStore snapshots = SnapshotStore.open(disk, 2)) {
             BackupWriter writer =
-                    new BackupWriter(root, CLUSTER, Options.builder().build(), admin, snapshots, () -> false);
+                    new BackupWriter(folder, CLUSTER, Options.builder().build(), admin, snapshots, () -> false);
 
             snapshots.save(new LogPosition(5, 1), Configuration.EMPTY, 0, 0, out -> out.writeLong(0));
-            writer.writeIfDue(0);
+            writer.writeIfDue(0, 0);
             snapshots.save(new LogPosition(6, 2), Configuration.EMPTY, 0, 0, out -> out.writeLong(0));
-            writer.writeIfDue(0);
+            writer.writeIfDue(0, 0);
         }
 
         assertEquals(

@@ -18,13 +18,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests where the restore of a cluster with shards ends, and what the operator is told. */
 class RestorePlanTest {
@@ -75,9 +76,84 @@ class RestorePlanTest {
             assertEquals(List.of("set", "set", "set"), restoredNames(cluster.plan(at(time))));
         }
         RestorePlan moved = cluster.plan(at(90_000));
-        assertContains(moved.warnings(), "'shard-1' is restored only up to its FLUSHALL at 3:0");
+        assertContains(moved.warnings(), "'shard-2' has logged its part of the command 89 s later");
         assertEquals(at(1_000).time(), moved.coverage().completeUntil());
-        assertEquals(List.of(), cluster.plan(at(90_001)).warnings());
+        assertContains(cluster.plan(at(5_000)).warnings(), "'shard-1' is restored only up to its FLUSHALL at 3:0");
+        assertContains(cluster.plan(at(90_001)).warnings(), "'shard-2' may not end where the time suggests");
+    }
+
+    /** Each shard has two writes before a FLUSHALL at 60 s, and one after it. The times of one shard are ahead. */
+    private void flushWithOneShardAhead(long ahead) throws IOException {
+        Command flush = cluster.split("flushall", 3);
+        for (int i = 0; i < 3; i++) {
+            long offset = i == 1 ? ahead : i;
+            cluster.write(SHARDS.get(i), 500, SET);
+            cluster.write(SHARDS.get(i), 59_000 + offset, SET);
+            cluster.backUp(SHARDS.get(i));
+            cluster.write(SHARDS.get(i), 60_000 + offset, flush);
+            cluster.write(SHARDS.get(i), 61_000 + offset, Command.of("later"));
+        }
+        cluster.confirm(62_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20_000, 3_600_000, 100_000_000_000L})
+    void splitCommandIsCutByItsIdentityAlthoughOneShardsTimesAreAhead(long ahead) throws IOException {
+        flushWithOneShardAhead(ahead);
+        for (long time : List.of(60_000L, 60_002L, 60_000 + ahead)) {
+            RestorePlan plan = cluster.plan(at(time));
+            assertEquals(List.of("set set", "set set", "set set"), restoredNames(plan));
+            assertContains(
+                    plan.summary(),
+                    "every write that was acknowledged before " + at(60_000).time());
+            assertEquals(
+                    plan.endOf("shard-1"),
+                    GroupBackupFinder.find(root, "shard-1", at(time), 0)
+                            .source()
+                            .before());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20_000, 3_600_000})
+    void restoreToAnotherTimeNamesTheShardThatWasAheadAndPromisesNothing(long ahead) throws IOException {
+        flushWithOneShardAhead(ahead);
+        RestorePlan plan = cluster.plan(at(59_500));
+        assertEquals(List.of("set set", "set", "set set"), restoredNames(plan));
+        assertContains(plan.warnings(), "'shard-1' may not end where the time suggests, because its times were ahead");
+        assertContains(plan.summary(), "in doubt for [shard-1]");
+        assertEquals(
+                at(62_000).time(),
+                new ArchiveReplay(ArchiveFolder.open(cluster.folderOf("shard-1")), null)
+                        .findEnd()
+                        .time());
+    }
+
+    @Test
+    void partsShowThatAShardWasAheadAlthoughTheClusterHasBeenIdleForLonger() throws IOException {
+        flushWithOneShardAhead(3_600_000);
+        cluster.confirm(86_400_000);
+        assertContains(cluster.plan(at(59_500)).summary(), "in doubt for [shard-1]");
+    }
+
+    @Test
+    void confirmationOfANodeWhoseClockIsAheadIsNotBelieved() throws IOException {
+        cluster.write("shard-0", 500, SET);
+        cluster.confirm(1_000);
+        long shard = ArchiveFolder.list(cluster.folderOf("shard-0")).cluster();
+        for (long writer : new long[] {1, 2}) {
+            ProgressFile file = new ProgressFile(
+                    cluster.home(), ArchiveFolder.list(cluster.home()).cluster(), writer);
+            long time = ArchiveReplay.nanos(at(writer == 1 ? 900 : 86_400_000));
+            file.put(new ArchiveProgress(shard, 1, 2, new ArchiveProgress.Confirmation(2, time)));
+            file.write();
+        }
+        assertEquals(List.of(), verify(root));
+        assertEquals(List.of("set", "", ""), restoredNames(cluster.plan(null)));
+
+        cluster.write("shard-0", 2_000, SET);
+        cluster.confirm(3_000);
+        assertEquals(List.of(), verify(root));
     }
 
     @Test
@@ -199,9 +275,12 @@ class RestorePlanTest {
     void retentionKeepsTheLastBackupOfAListedGroupThatNoReplicaWrites() throws IOException {
         Path backup = cluster.backUp("shard-0");
         Files.delete(cluster.folderOf("shard-0").resolve("replica-11"));
-        Instant later = Instant.now().plus(Duration.ofDays(30));
+        long[] now = {0};
+        FormerArchives former = new FormerArchives(Duration.ofHours(6), Duration.ofDays(7), () -> now[0]);
         for (int round = 0; round < 2; round++) {
-            BackupRetention.applyToFormerGroups(cluster.home(), cluster.directory, later, Duration.ofDays(7));
+            former.deleteExpired(
+                    History.current(root, ArchiveFolder.list(cluster.home()).cluster()), cluster.directory);
+            now[0] += Duration.ofDays(30).toNanos();
         }
         assertTrue(Files.exists(backup));
     }

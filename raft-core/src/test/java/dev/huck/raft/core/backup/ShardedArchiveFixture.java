@@ -58,7 +58,7 @@ final class ShardedArchiveFixture {
 
     ShardedArchiveFixture(Path root) throws IOException {
         this.root = root;
-        this.progress = new ProgressFile(root, CLUSTER, WRITER);
+        this.progress = new ProgressFile(home(), CLUSTER, WRITER);
         SortedMap<String, GroupRecord> groups = new TreeMap<>();
         for (String shard : SHARDS) {
             long id = 10L + 2L * groups.size();
@@ -142,7 +142,7 @@ final class ShardedArchiveFixture {
                     .name());
             return Files.copy(
                     file,
-                    ArchiveFolder.backupFile(rootOf(group), clusterOf(group), index),
+                    ArchiveFolder.backupFile(folderOf(group), clusterOf(group), index),
                     StandardCopyOption.REPLACE_EXISTING);
         } finally {
             FileSystemDisk.deleteAll(scratch);
@@ -161,7 +161,10 @@ final class ShardedArchiveFixture {
                     .toList();
             if (!entries.isEmpty()) {
                 ArchiveFolder.segment(
-                                rootOf(group), clusterOf(group), entries.get(0).index(), WRITER)
+                                folderOf(group),
+                                clusterOf(group),
+                                entries.get(0).index(),
+                                WRITER)
                         .append(0, entries);
             }
             archived.put(group, log(group).size());

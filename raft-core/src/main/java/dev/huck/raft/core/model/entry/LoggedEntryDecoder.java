@@ -22,7 +22,7 @@ public final class LoggedEntryDecoder {
     public static LoggedEntry of(LogEntry entry) {
         byte[] payload = entry.payload();
         try {
-            Instant time = time(LogEntryCodec.stamp(payload));
+            Instant time = time(LogEntryCodec.wallStamp(payload));
             return switch (LogEntryCodec.type(payload)) {
                 case LogEntryCodec.NOOP -> intact(entry, LoggedEntry.Type.NOOP, time, List.of(), List.of());
                 case LogEntryCodec.COMMANDS ->

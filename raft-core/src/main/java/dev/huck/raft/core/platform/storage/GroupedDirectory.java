@@ -30,6 +30,7 @@ public final class GroupedDirectory implements NodeDirectory {
     private final SortedMap<String, Supplier<NodeDirectory>> groups;
     private final Supplier<List<DirectoryDamage>> missing;
     private final Supplier<Optional<ArchiveCoverage>> coverage;
+    private final List<String> notes;
     private final Map<String, NodeDirectory> opened = new TreeMap<>();
 
     /**
@@ -41,7 +42,7 @@ public final class GroupedDirectory implements NodeDirectory {
             NodeDirectory home,
             SortedMap<String, Supplier<NodeDirectory>> groups,
             Supplier<List<DirectoryDamage>> missing) {
-        this(home, groups, missing, Optional::empty);
+        this(home, groups, missing, Optional::empty, List.of());
     }
 
     /** @param coverage finds the result of {@link #coverage} */
@@ -49,11 +50,18 @@ public final class GroupedDirectory implements NodeDirectory {
             NodeDirectory home,
             SortedMap<String, Supplier<NodeDirectory>> groups,
             Supplier<List<DirectoryDamage>> missing,
-            Supplier<Optional<ArchiveCoverage>> coverage) {
+            Supplier<Optional<ArchiveCoverage>> coverage,
+            List<String> notes) {
         this.coverage = coverage;
+        this.notes = notes;
         this.home = home;
         this.groups = groups;
         this.missing = missing;
+    }
+
+    @Override
+    public List<String> notes() {
+        return notes;
     }
 
     @Override
