@@ -149,6 +149,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         if (backups != null) {
             backups.start();
         }
+        host.problems().start();
     }
 
     void stopBackups() {

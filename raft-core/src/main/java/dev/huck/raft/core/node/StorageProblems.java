@@ -30,9 +30,8 @@ final class StorageProblems {
         ProblemSources problems = host.problems();
         problems.add(
                 Kind.SLOW_DISK,
-                self -> !runner.startup().isStarting()
-                                && TimeUnit.NANOSECONDS.toSeconds(cluster.diskStalledNanos())
-                                        >= StuckCommandDetector.STUCK_AFTER_SECONDS
+                self -> TimeUnit.NANOSECONDS.toSeconds(cluster.diskStalledNanos())
+                                >= StuckCommandDetector.STUCK_AFTER_SECONDS
                         ? "The disk of node " + self + " has finished no write of " + group + " for over "
                                 + StuckCommandDetector.STUCK_AFTER_SECONDS + " s: check the disk, or replace the node."
                         : null);

@@ -92,9 +92,18 @@ final class HealthEvaluator {
             }
         }
         List<NodeProblem> problems = new ArrayList<>(found.values());
-        problems.addAll(poll.links().problems());
+        problems.addAll(poll.links().problems(this::describe));
         problems.sort(Comparator.comparing(NodeProblem::kind));
         return problems;
+    }
+
+    /** Firewalls and routes know a node by its address. */
+    private String describe(String id) {
+        return members.stream()
+                .filter(member -> member.id().equals(id) && !member.address().equals(id))
+                .map(member -> id + " (" + member.address() + ")")
+                .findFirst()
+                .orElse(id);
     }
 
     private List<NodeHealth> nodes() {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,8 @@ record LinkTable(Map<String, NodeReport> replies, boolean isFresh) {
                         !works(node, other) && !isBroken(node, other) && state(node, other) != LinkState.LARGE_LOST);
     }
 
-    List<NodeProblem> problems() {
+    /** @param describe returns how a sentence names the node with an id */
+    List<NodeProblem> problems(UnaryOperator<String> describe) {
         List<NodeProblem> problems = new ArrayList<>();
         TreeSet<String> nodes = new TreeSet<>(replies.keySet());
         for (String from : nodes) {
@@ -57,13 +59,15 @@ record LinkTable(Map<String, NodeReport> replies, boolean isFresh) {
                     problems.add(new NodeProblem(
                             NodeProblem.Kind.LINK,
                             from,
-                            "Nodes " + from + " and " + to + " can't reach each other, although both run: check the"
+                            "Nodes " + describe.apply(from) + " and " + describe.apply(to)
+                                    + " can't reach each other, although both run: check the"
                                     + " firewalls, the routes and the MTU between them."));
                 } else if (state(from, to) == LinkState.LARGE_LOST) {
                     problems.add(new NodeProblem(
                             NodeProblem.Kind.LARGE_PACKETS,
                             from,
-                            "Large packets from node " + from + " do not reach node " + to
+                            "Large packets from node " + describe.apply(from) + " do not reach node "
+                                    + describe.apply(to)
                                     + ", although small ones do, so"
                                     + " large writes may fail: check the MTU between them."));
                 }

@@ -29,6 +29,13 @@ public final class ProblemSources {
     /** The node's sources, if these are a replica's. */
     private @Nullable ProblemSources node;
 
+    private volatile boolean isStarted;
+
+    /** Lets the sources be asked from now on. They are added while their replica is still being constructed. */
+    public void start() {
+        isStarted = true;
+    }
+
     /** Adds a source, which may also report problems of other nodes. */
     public void add(Source source) {
         sources.add(source);
@@ -44,6 +51,9 @@ public final class ProblemSources {
 
     /** Returns the first problem of each kind and node, because all replicas of a node tend to find the same. */
     public List<NodeProblem> find(String self) {
+        if (!isStarted) {
+            return List.of();
+        }
         List<NodeProblem> problems = new ArrayList<>();
         Set<Map.Entry<NodeProblem.Kind, String>> seen = new HashSet<>();
         for (Source source : sources) {
