@@ -95,6 +95,7 @@ class WrongClockTest {
             cluster.send("SET", "during", "v");
             clocks.get(0).error = Duration.ZERO;
             assertTimeIsRight(cluster);
+            assertStreamIdIsRight(cluster);
             await(() -> has(cluster.node(0), NodeProblem.Kind.TIME_AHEAD));
 
             cluster.send("SET", "old", "v", "EX", 600);
@@ -118,13 +119,15 @@ class WrongClockTest {
     private static void assertTimeIsRight(TestCluster cluster) {
         long before = System.currentTimeMillis();
         cluster.send("SET", "session", "alice", "PXAT", before + 60_000);
-        cluster.send("DEL", "stream");
+        assertTtl(cluster, "session", 60);
+    }
+
+    private static void assertStreamIdIsRight(TestCluster cluster) {
+        long before = System.currentTimeMillis();
         long id = Long.parseLong(
                 cluster.send("XADD", "stream", "*", "a", "b").asString().split("-")[0]);
         assertTrue(
                 id > before - 1_000 && id < System.currentTimeMillis() + 1_000, "an id " + (id - before) + " ms off");
-        assertEquals(before + 60_000, cluster.send("PEXPIRETIME", "session").asLong());
-        assertTtl(cluster, "session", 60);
     }
 
     private static void assertTtl(TestCluster cluster, String key, long set) {

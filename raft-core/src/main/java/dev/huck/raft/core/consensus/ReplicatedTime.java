@@ -2,7 +2,6 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Chooses the timestamps of a leader's entries. Replicated time follows the wall clock, never goes back and never stands
@@ -15,11 +14,11 @@ final class ReplicatedTime {
     /** While time is ahead, it loses this fraction of the time that passes. */
     private static final int SLOWDOWN = 10;
 
-    /** A longer lead stays, because removing it would lengthen all timeouts for weeks or years. */
-    private static final long MAX_REMOVED_LEAD_NANOS = TimeUnit.DAYS.toNanos(1);
+    /** A lead of more than a day stays, because removing it would lengthen all timeouts for weeks or years. */
+    private static final long MAX_REMOVED_LEAD_NANOS = 86_400_000_000_000L;
 
     /** The entries' wall time goes back only by more than this, which the clocks of successive leaders never differ by. */
-    private static final long MIN_CORRECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_CORRECTION_NANOS = 1_000_000_000L;
 
     /** A time later than every timestamp in the log, where each command takes one nanosecond. */
     private long end;

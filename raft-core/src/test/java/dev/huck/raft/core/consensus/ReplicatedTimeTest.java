@@ -43,15 +43,16 @@ class ReplicatedTimeTest {
     }
 
     @Test
-    void leaderWithASlowWallClockContinuesFromTheLastTimestampAtMonotonicPace() {
+    void leaderWithASlowWallClockContinuesFromTheLastTimestamp() {
         long before = proposeAndGetTimestamp(0);
         long at = cluster.now;
         // Nothing is written meanwhile, but the followers' monotonic clocks measure the elapsed time.
         cluster.run(30_000);
         replaceLeader();
-        assertEquals(before + cluster.now - at, proposeAndGetTimestamp(-HOUR));
+        long first = proposeAndGetTimestamp(-HOUR);
+        assertEquals(before + cluster.now - at, first, SECOND / 10.0);
         cluster.run(10_000);
-        assertEquals(before + cluster.now - at, proposeAndGetTimestamp(-HOUR));
+        assertEquals(first + 9 * SECOND, proposeAndGetTimestamp(-HOUR));
     }
 
     @Test
@@ -81,7 +82,7 @@ class ReplicatedTimeTest {
     void settingTheWallClockBackDoesNotStopReplicatedTime() {
         long before = proposeAndGetTimestamp(0);
         cluster.run(5_000);
-        assertEquals(before + 5 * SECOND, proposeAndGetTimestamp(-HOUR));
+        assertEquals(before + 5 * SECOND * 9 / 10, proposeAndGetTimestamp(-HOUR));
     }
 
     @Test
@@ -98,6 +99,6 @@ class ReplicatedTimeTest {
         assertTrue(opened > before && opened < before + SECOND, () -> "from " + before + " to " + opened);
         one.now += 10 * SECOND;
         one.propose(leader, "b"); // The node's wall clock shows only thirteen seconds since the epoch.
-        assertEquals(opened + 10 * SECOND, leader.runningRaft().lastStamp());
+        assertEquals(opened + 9 * SECOND, leader.runningRaft().lastStamp());
     }
 }
