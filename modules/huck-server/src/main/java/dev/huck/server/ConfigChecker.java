@@ -4,6 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Pem;
 import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class ConfigChecker {
             throw invalid(Setting.DIR, "this user can't write into " + there);
         }
         try {
+            PathNames.check(options);
             Providers.engine(options.engine(), directory).check(options);
         } catch (HuckException e) {
             throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""));

@@ -30,6 +30,9 @@ final class ConfigurationFile {
     private static final Pattern LINE = pattern("-{0,2}([\\w-]+)(?:(?:\\s*=\\s*|:\\s*|\\s+:\\s+|\\s+)(.*))?");
 
     private static final Pattern COMMENT = pattern("(?:^|\\s)#.*");
+    /** Matches what other formats take for a comment. */
+    private static final Pattern FOREIGN_COMMENT = pattern("\\s;|[;#]\\s|;$|\\s//");
+
     private static final String CURLY_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
     /** The settings that Redis has too. In a file with Redis directives, their last line counts. */
@@ -165,6 +168,11 @@ final class ConfigurationFile {
             throw new UsageException(place + ": " + name + " has no value");
         }
         SettingValue given = new SettingValue(place + ": " + name, value, SettingSource.FILE, syntax.isSecret(name));
+        if (Setting.isPath(name)
+                && !startsWithQuote(written)
+                && FOREIGN_COMMENT.matcher(value).find()) {
+            mistakes.addCommentInPath(given, "begin it with a space and #, or put the path in quotes");
+        }
         SettingValue earlier = settings.put(name, given);
         if (earlier != null && !(isRedisFile && SHARED_WITH_REDIS.contains(name))) {
             if (!name.equals(Setting.JOIN.longName())) {
@@ -213,6 +221,7 @@ final class ConfigurationFile {
         for (String form : new String[] {value, '"' + value + '"', "'" + value + "'"}) {
             if (form.lines().count() == 1
                     && Texts.trimmed(form).equals(form)
+                    && (startsWithQuote(form) || !FOREIGN_COMMENT.matcher(form).find())
                     && parseValue(form).filter(value::equals).isPresent()) {
                 return Optional.of(form);
             }

@@ -7,6 +7,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,10 @@ final class RedisConfiguration {
         take("proto-max-bulk-len", line -> set(Setting.MAX_COMMAND, line, size(line, line.value())));
         take(OUTPUT_LIMIT + " normal", this::outputLimit);
         take("tls-port", this::tls);
+        take("availability-zone", line -> setIfUnset(Setting.ZONE, line, "[\\w.-]{1,63}"));
+        // Only 0 means the same: of the other priorities, Redis prefers the lowest.
+        take("replica-priority", line -> setIfUnset(Setting.LEADER_PRIORITY, line, "0"));
+        take("slave-priority", line -> setIfUnset(Setting.LEADER_PRIORITY, line, "0"));
         take("slowlog-max-len", line -> setLocally(line, "\\d{1,18}"));
         take("tracking-table-max-keys", line -> setLocally(line, "\\d{1,18}"));
         take("slowlog-log-slower-than", line -> setLocally(line, "-1|\\d{1,18}"));
@@ -111,6 +116,15 @@ final class RedisConfiguration {
         SettingValue other = settings.putIfAbsent(setting.longName(), line.asSetting(value, setting == Setting.AUTH));
         if (other != null && !other.value().equals(value)) {
             throw line.invalid("contradicts " + other.name() + "; give one of them");
+        }
+    }
+
+    /** Ignores a directive that has no equivalent value, or whose setting the file also has under Huck's name. */
+    private void setIfUnset(Setting setting, RedisDirective line, String equivalent) {
+        if (line.matches(equivalent) && !settings.containsKey(setting.longName())) {
+            set(setting, line, line.value());
+        } else {
+            ignored.add(line.name());
         }
     }
 
@@ -239,7 +253,13 @@ final class RedisConfiguration {
     /** Returns the path in a directive. As in Redis, a relative path begins at the file's {@code dir}. */
     String path(RedisDirective line) {
         SettingValue dir = settings.get(Setting.DIR.longName());
-        return dir == null || line.value().startsWith("/") ? line.value() : dir.value() + "/" + line.value();
+        String path = dir == null || line.value().startsWith("/") ? line.value() : dir.value() + "/" + line.value();
+        // After the directory, a URL or a ~ would look like an ordinary name.
+        String refusal = PathNames.refusal(line.value());
+        if (refusal != null && !PathNames.hasData(path)) {
+            throw line.invalid(refusal);
+        }
+        return path;
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The text value of every setting, each taken from the source with the highest precedence.
@@ -26,6 +27,9 @@ record ResolvedSettings(
      * command line.
      */
     private static final String LAUNCHER_SECRET_PREFIX = "HUCK_ARGUMENT_";
+
+    /** The files from which systemd and Docker read variables have no comments after a value. */
+    private static final Pattern COMMENT = Pattern.compile("\\s[;#]\\s");
 
     /** The actions that must work even if the configuration file is invalid. */
     private static final Set<String> ACTIONS_WITHOUT_CONFIG_FILE =
@@ -57,6 +61,13 @@ record ResolvedSettings(
                         new SettingValue(variable, secret ? value : value.strip(), SettingSource.ENVIRONMENT, secret));
             }
         }
+        found.forEach((name, value) -> {
+            if (value.source() == SettingSource.ENVIRONMENT
+                    && Setting.isPath(name)
+                    && COMMENT.matcher(value.value()).find()) {
+                mistakes.addCommentInPath(value, "put it on a line of its own");
+            }
+        });
         Set<String> actions = Set.copyOf(options.keySet());
         SettingValue file = found.get(Setting.CONFIG.longName());
         ConfigurationFile read = file != null && actions.stream().noneMatch(ACTIONS_WITHOUT_CONFIG_FILE::contains)

@@ -15,7 +15,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -151,7 +150,7 @@ final class ServerSettings {
         errors.collect(() -> options.address(address()));
         ifSet(Setting.ADVERTISE, value -> options.advertise(value.asCompleteAddress()));
         ifSet(Setting.ID, value -> options.id(value.value()));
-        ifSet(Setting.DIR, value -> options.directory(path(value)));
+        ifSet(Setting.DIR, value -> options.directory(value.asPath()));
         ifSet(Setting.JOIN, value -> options.join(join(value)));
         ifSet(Setting.EXPECT, value -> options.expect(value.asInt(0, 99)));
         ifSet(Setting.DISCOVER, value -> options.discover(value.value()));
@@ -159,12 +158,13 @@ final class ServerSettings {
         ifSet(Setting.LEADER_PRIORITY, value -> options.leaderPriority(value.asInt(0, 1000)));
         ifSet(Setting.LEARNER, value -> options.learner(value.asBoolean()));
         ifSet(Setting.READMIT, value -> options.readmit(value.asBoolean()));
-        ifSet(Setting.RESTORE, value -> options.restore(path(value)));
+        ifSet(Setting.RESTORE, value -> options.restore(value.asPath()));
         ifSet(Setting.RESTORE_BEFORE, value -> options.restoreBefore(restorePoint(value)));
         ifSet(Setting.RESTORE_NODES, value -> options.restoreNodes(value.asInt(1, 10_000)));
-        ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(path(value)));
-        time(Setting.BACKUP_INTERVAL, options::backupInterval);
-        time(Setting.BACKUP_RETENTION, options::backupRetention);
+        ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(value.asPath()));
+        ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asLongDuration(Duration.ofSeconds(1))));
+        // A number of seconds that is taken for milliseconds would delete the backups early.
+        ifSet(Setting.BACKUP_RETENTION, value -> options.backupRetention(value.asLongDuration(Duration.ofDays(1))));
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(backend(value, backends)));
@@ -192,13 +192,14 @@ final class ServerSettings {
         ifSet(Setting.INSECURE, value -> options.insecure(value.asBoolean()));
         applyDurations(options);
         applyLimits(options);
-        ifSet(Setting.TLS_CERT, value -> options.tlsCert(path(value)));
-        ifSet(Setting.TLS_KEY, value -> options.tlsKey(path(value)));
-        ifSet(Setting.TLS_CA, value -> options.tlsCa(path(value)));
+        ifSet(Setting.TLS_CERT, value -> options.tlsCert(value.asPath()));
+        ifSet(Setting.TLS_KEY, value -> options.tlsKey(value.asPath()));
+        ifSet(Setting.TLS_CA, value -> options.tlsCa(value.asPath()));
         secret(Setting.AUTH, Setting.AUTH_FILE, options::password);
         secret(Setting.PEER_SECRET, Setting.PEER_SECRET_FILE, options::peerSecret);
         secret(Setting.PEER_SECRET_BEFORE, Setting.PEER_SECRET_BEFORE_FILE, options::peerSecretBefore);
         redis().assignRemaining(server.machine);
+        errors.warnings().forEach(warning -> LOG.warn("{}", warning));
         errors.throwIfAny();
         try {
             return options.build();
@@ -233,7 +234,7 @@ final class ServerSettings {
         time(Setting.REQUEST_TIMEOUT, options::requestTimeout);
         time(Setting.LEADER_PATIENCE, options::leaderPatience);
         time(Setting.JOIN_TIMEOUT, options::joinTimeout);
-        time(Setting.SESSION_EXPIRY, options::sessionExpiry);
+        ifSet(Setting.SESSION_EXPIRY, value -> options.sessionExpiry(value.asLongDuration(Duration.ZERO)));
         time(Setting.IDLE_TIMEOUT, options::idleTimeout);
         time(Setting.PARTIAL_COMMAND_TIMEOUT, options::partialCommandTimeout);
     }
@@ -372,17 +373,6 @@ final class ServerSettings {
             }
         } catch (IOException e) {
             LOG.debug("can't list the current folder", e);
-        }
-    }
-
-    private static Path path(SettingValue given) {
-        if (given.value().isBlank()) {
-            throw given.invalid("a path is needed");
-        }
-        try {
-            return Path.of(given.value());
-        } catch (InvalidPathException e) {
-            throw given.invalid("not a path: " + e.getReason());
         }
     }
 

@@ -156,6 +156,12 @@ enum Setting {
         return label;
     }
 
+    /** Whether the setting with this long name is a file or a folder. */
+    static boolean isPath(String longName) {
+        Setting setting = named(longName);
+        return setting != null && setting.label.matches("path|file|directory");
+    }
+
     String help() {
         return help;
     }

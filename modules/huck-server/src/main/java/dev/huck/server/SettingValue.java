@@ -1,6 +1,10 @@
 package dev.huck.server;
 
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.Texts;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -37,7 +41,20 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
 
     /** Creates an exception for an invalid value. */
     UsageException invalid(String why) {
-        return new UsageException(name + (secret ? "" : " '" + value + "'") + ": " + why);
+        return new UsageException(name + (secret ? "" : " '" + Texts.withoutUrlSecrets(value) + "'") + ": " + why);
+    }
+
+    /** Parses the path of a file or a folder. */
+    Path asPath() {
+        String refusal = value.isBlank() ? "a path is needed" : PathNames.refusal(value);
+        if (refusal != null) {
+            throw invalid(refusal);
+        }
+        try {
+            return Path.of(value);
+        } catch (InvalidPathException e) {
+            throw invalid("not a path: " + e.getReason());
+        }
     }
 
     @Override
@@ -108,31 +125,44 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
 
     /** Parses a duration such as {@code 100ms}, {@code 2s}, {@code 1m}; a bare number is milliseconds. */
     Duration asDuration() {
-        Matcher amount = AMOUNT.matcher(value.toLowerCase(Locale.ROOT));
-        if (amount.matches()) {
-            long number = Long.parseLong(amount.group(1));
-            switch (amount.group(2)) {
-                case "", "ms" -> {
-                    return Duration.ofMillis(number);
-                }
-                case "s" -> {
-                    return Duration.ofSeconds(number);
-                }
-                case "m" -> {
-                    return Duration.ofMinutes(number);
-                }
-                case "h" -> {
-                    return Duration.ofHours(number);
-                }
-                case "d" -> {
-                    if (number <= Integer.MAX_VALUE) {
-                        return Duration.ofDays(number);
-                    }
-                }
-                default -> {}
-            }
+        return duration("a time such as 100ms, 2s, 1m or 1h is needed");
+    }
+
+    /**
+     * Parses a duration that is usually hours or days, so that {@code 1M} may mean a month, and {@code 30} days.
+     *
+     * @param leastWithoutUnit the least duration that a bare number of milliseconds may give
+     */
+    Duration asLongDuration(Duration leastWithoutUnit) {
+        if (value.matches("\\d+\\s*M")) {
+            throw invalid("M may mean minutes or months: write 30d for a month, or 1m for a minute");
         }
-        throw invalid("a time such as 100ms, 2s, 1m or 1h is needed");
+        Duration duration = duration("a time such as 30m, 12h, 30d or 2w is needed");
+        if (value.matches("\\d+") && duration.compareTo(leastWithoutUnit) < 0) {
+            throw invalid("a unit is needed: write " + value + "d for days, " + value + "h for hours, or " + value
+                    + "s for seconds");
+        }
+        return duration;
+    }
+
+    private Duration duration(String advice) {
+        Matcher amount = AMOUNT.matcher(value.toLowerCase(Locale.ROOT));
+        if (!amount.matches()) {
+            throw invalid(advice);
+        }
+        long number = Long.parseLong(amount.group(1));
+        if (amount.group(2).matches("[dw]") && number > Integer.MAX_VALUE) {
+            throw invalid(advice);
+        }
+        return switch (amount.group(2)) {
+            case "", "ms" -> Duration.ofMillis(number);
+            case "s" -> Duration.ofSeconds(number);
+            case "m" -> Duration.ofMinutes(number);
+            case "h" -> Duration.ofHours(number);
+            case "d" -> Duration.ofDays(number);
+            case "w" -> Duration.ofDays(7 * number);
+            default -> throw invalid(advice);
+        };
     }
 
     /** Parses a size such as {@code 512kb}, {@code 64mb}, {@code 1gb} (powers of 1,024); a bare number is bytes. */

@@ -7,9 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 
 /** Reads text files that settings name, tolerating the encodings that editors produce. */
 final class TextFileReader {
@@ -40,8 +38,8 @@ final class TextFileReader {
     static String text(SettingValue file) {
         byte[] bytes;
         try {
-            bytes = Files.readAllBytes(Path.of(file.value()));
-        } catch (InvalidPathException | NoSuchFileException e) {
+            bytes = Files.readAllBytes(file.asPath());
+        } catch (NoSuchFileException e) {
             throw file.invalid("there is no such file");
         } catch (IOException e) {
             throw file.invalid("it can't be read: " + e.getMessage());

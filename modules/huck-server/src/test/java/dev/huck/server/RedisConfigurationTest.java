@@ -81,6 +81,20 @@ class RedisConfigurationTest {
     }
 
     @Test
+    void valkeysZoneAndPriorityZeroAreApplied() throws IOException {
+        Options options = options("availability-zone \"eu-West-1a\";replica-priority 0");
+        assertEquals(Optional.of("eu-West-1a"), options.zone());
+        assertEquals(0, options.leaderPriority());
+        assertEquals(Set.of(), ignored);
+        assertEquals(0, options("slave-priority 0").leaderPriority());
+
+        options = options("availability-zone a;zone b;replica-priority 100");
+        assertEquals(Optional.of("b"), options.zone());
+        assertEquals(1, options.leaderPriority());
+        assertEquals(Set.of("availability-zone", "replica-priority"), ignored);
+    }
+
+    @Test
     void commandLineTakesPrecedenceOverDirectives() throws IOException {
         Options options = options("bind 127.0.0.2;maxclients 5", "-a", "127.0.0.3", "--max-connections", "6");
         assertEquals("127.0.0.3:7481", options.address());

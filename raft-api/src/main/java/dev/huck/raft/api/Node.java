@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public interface Node extends AutoCloseable {
      * @throws HuckException if the node can't start; the message says what to change
      */
     static Node open(Options options, Supplier<? extends Machine> machine) {
+        PathNames.check(options);
         return Providers.engine(options.engine(), options.directory()).open(options, machine);
     }
 

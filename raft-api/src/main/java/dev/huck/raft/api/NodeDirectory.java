@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,10 @@ public interface NodeDirectory extends AutoCloseable {
      * @throws HuckException.StartFailed if it is not a node's directory, can't be read, or is in use by a running node
      */
     static NodeDirectory open(Path directory) {
+        String refusal = PathNames.refusal(directory.toString());
+        if (refusal != null) {
+            throw new HuckException.StartFailed("ERR " + refusal, null);
+        }
         return Providers.engine("", directory).directory(directory);
     }
 

@@ -2,6 +2,8 @@ package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.Texts;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -98,15 +100,17 @@ public final class MigrationCli {
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
         String[] names = given.matchedPositionalValue(0, new String[0]);
         if (exports) {
-            DumpExporter.export(cluster.withShards(), Path.of(names[0]), printer);
+            DumpExporter.export(cluster.withShards(), path(names[0]), printer);
             return;
         } else if (program.equals("promote")) {
             warnOfEviction(cluster, printer);
             StandbyPromotion.promote(cluster.withShards(), printer);
             return;
         } else if (!follows) {
-            List<RedisDataFiles> files =
-                    Arrays.stream(names).map(Path::of).map(RedisDataFiles::at).toList();
+            List<RedisDataFiles> files = Arrays.stream(names)
+                    .map(MigrationCli::path)
+                    .map(RedisDataFiles::at)
+                    .toList();
             new RedisFileImporter(files, existingData, cluster.withShards(), commands, printer).run();
             return;
         }
@@ -161,7 +165,15 @@ public final class MigrationCli {
     }
 
     private static @Nullable Path path(ParseResult given, String option) {
-        return given.hasMatchedOption(option) ? given.matchedOption(option).getValue() : null;
+        return given.hasMatchedOption(option) ? path(given.matchedOption(option).<String>getValue()) : null;
+    }
+
+    private static Path path(String text) {
+        String refusal = PathNames.refusal(text);
+        if (refusal != null) {
+            throw new MigrationException(MigrationException.USAGE, Texts.withoutUrlSecrets(text) + ": " + refusal);
+        }
+        return Path.of(text);
     }
 
     private static CommandSpec importing() {
@@ -269,7 +281,7 @@ public final class MigrationCli {
 
     private static void file(CommandSpec spec, String name, String description) {
         spec.addOption(OptionSpec.builder(name)
-                .type(Path.class)
+                .type(String.class)
                 .paramLabel("FILE")
                 .description(description)
                 .build());

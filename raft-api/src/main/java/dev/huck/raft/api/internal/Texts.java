@@ -1,7 +1,10 @@
 package dev.huck.raft.api.internal;
 
-/** Truncates and trims text that comes from users. */
+/** Truncates, trims and redacts text that comes from users. */
 public final class Texts {
+    /** Stands for a secret. */
+    public static final String REDACTED = "(redacted)";
+
     private Texts() {}
 
     /**
@@ -29,6 +32,28 @@ public final class Texts {
             end--;
         }
         return line.substring(begin, end);
+    }
+
+    /**
+     * Hides what may be a secret in a URL or an address: the user and the password before an {@code @}, and the query.
+     *
+     * @param text any text; a path that was made from a URL has only one slash after the scheme
+     * @return the text, with {@code (redacted)} in those places
+     */
+    public static String withoutUrlSecrets(String text) {
+        int colon = text.indexOf(':');
+        if (colon < 0) {
+            return text;
+        }
+        boolean isUrl = text.startsWith(":/", colon);
+        int begin = !isUrl ? 0 : colon + (text.startsWith("://", colon) ? 3 : 2);
+        int at = text.lastIndexOf('@');
+        int query = isUrl ? text.indexOf('?', begin) : -1;
+        if (query >= 0 && query < at) {
+            return text.substring(0, begin) + REDACTED;
+        }
+        String shown = query < 0 ? text : text.substring(0, query + 1) + REDACTED;
+        return at < colon ? shown : shown.substring(0, begin) + REDACTED + shown.substring(at);
     }
 
     private static boolean isBlank(char letter) {

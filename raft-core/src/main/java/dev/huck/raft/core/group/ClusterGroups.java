@@ -11,12 +11,14 @@ import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.internal.GroupNames;
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.core.group.routing.ChannelSubscription;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.ClientKind;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.LocalClient;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +51,11 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
-        return change(admin -> admin.restore(name, restore));
+        String refusal =
+                restore.backup().map(Path::toString).map(PathNames::refusal).orElse(null);
+        return refusal == null
+                ? change(admin -> admin.restore(name, restore))
+                : CompletableFuture.failedFuture(new HuckException.Rejected("ERR " + refusal));
     }
 
     @Override

@@ -1,0 +1,103 @@
+package dev.huck.raft.api.internal;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recognizes paths that can't mean what they say, such as {@code s3://bucket} or {@code ~/backups}. Java would take them for
+ * local folders named {@code s3:} and {@code ~}.
+ */
+public final class PathNames {
+    /** A {@link Path} keeps only one slash of a URL. A single letter before the colon is a Windows drive. */
+    private static final Pattern REMOTE = Pattern.compile("^\\s*[\\w+.@-]{2,}:[/\\\\]|\\w\\w://");
+
+    private static final Pattern HOME = Pattern.compile("^\\s*~[\\w.-]*([/\\\\]|$)");
+    /** A dollar sign within a word is an ordinary character, unless a name in capitals follows. */
+    private static final Pattern SHELL_VARIABLE =
+            Pattern.compile("\\$[{(]|(?<![\\p{L}\\p{N}])\\$[A-Za-z_]|\\$[A-Z_]{2,}\\b");
+
+    private static final Pattern WINDOWS_VARIABLE = Pattern.compile("%[A-Za-z_]\\w*%");
+    /** Without such a percent sign, a name is URL-encoded, as the default directory of a node is. */
+    private static final Pattern UNENCODED_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
+
+    private PathNames() {}
+
+    /**
+     * Tells why a path must be refused. A path that has data is accepted, because earlier releases have accepted it.
+     *
+     * @param path as the user wrote it
+     * @return the reason, and what to write instead; null if the path may be used
+     */
+    public static @Nullable String refusal(String path) {
+        String mistake = mistake(path);
+        return mistake == null || hasData(path) ? null : mistake;
+    }
+
+    /**
+     * Checks the paths of a node, and warns of those that are accepted only because they have data.
+     *
+     * @param options the node's options
+     * @throws HuckException.StartFailed if a path is refused
+     */
+    public static void check(Options options) {
+        check("directory", options.directory());
+        options.backupDirectory().ifPresent(path -> check("backupDirectory", path));
+        options.restore().ifPresent(path -> check("restore", path));
+        options.tlsCert().ifPresent(path -> check("tlsCert", path));
+        options.tlsKey().ifPresent(path -> check("tlsKey", path));
+        options.tlsCa().ifPresent(path -> check("tlsCa", path));
+    }
+
+    private static void check(String option, Path path) {
+        String mistake = mistake(path.toString());
+        if (mistake == null) {
+            return;
+        }
+        String shown = Texts.withoutUrlSecrets(path.toString());
+        if (!hasData(path.toString())) {
+            throw new HuckException.StartFailed("ERR " + option + " '" + shown + "': " + mistake, null);
+        }
+        LoggerFactory.getLogger(PathNames.class)
+                .warn(
+                        "using the local path {} because it has data; move that data, as {}",
+                        path.isAbsolute() ? shown : Path.of("").toAbsolutePath() + "/" + shown,
+                        mistake);
+    }
+
+    private static @Nullable String mistake(String path) {
+        if (REMOTE.matcher(path).find()) {
+            return "a URL or a remote path is not supported: mount the storage, and write a local path such as /mnt/huck";
+        }
+        if (HOME.matcher(path).find()) {
+            return "~ is not expanded: write the full path, such as /home/huck/data";
+        }
+        boolean hasVariable = SHELL_VARIABLE.matcher(path).find()
+                || (WINDOWS_VARIABLE.matcher(path).find()
+                        && UNENCODED_PERCENT.matcher(path).find());
+        return hasVariable ? "variables are not expanded: write the full path, such as /var/lib/huck" : null;
+    }
+
+    /**
+     * Whether a path names a file, or a folder that is not empty.
+     *
+     * @param path as the user wrote it
+     * @return false also for a text that is no path
+     */
+    public static boolean hasData(String path) {
+        try (Stream<Path> files = Files.list(Path.of(path))) {
+            return files.findAny().isPresent();
+        } catch (InvalidPathException e) {
+            return false;
+        } catch (IOException e) {
+            return Files.exists(Path.of(path));
+        }
+    }
+}
